@@ -16,11 +16,11 @@ using Millrace.Bench.SideBySide;
 
 var root = new RootCommand("Measure the figures that the manual publishes. See docs/internals/performance.md.")
 {
-    BenchOptions.Short, BenchOptions.Root, ServingCommand.Create(),
+    BenchOptions.Short, BenchOptions.Root,
     CompareCommand.Create(), EncodersCommand.Create(), DecodesCommand.Create(), ImageUrlsCommand.Create(),
     RegionCommand.Create(), DurableCommand.Create(), MemoryCommand.Create(), KernelCrashCommand.Create(),
     FairnessCommand.Create(), IdentityCommand.Create(), MeteringCommand.Create(), BillingCommand.Create(),
-    SweepCommand.Create(),
+    SweepCommand.Create(), ServingCommand.Create(),
 };
 
 // After Ctrl+C, allow time for the child servers to stop.

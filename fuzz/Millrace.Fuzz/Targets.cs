@@ -164,6 +164,7 @@ internal static class Targets
                 "the shape is out of range");
             if (header.Format is ImageFormat.Avif or ImageFormat.Heic && HeifImage.Read(bytes, header) is { } image)
                 Require(image.Tiles.Count % image.Columns == 0, "the tiles do not form a grid");
+            if (header.Format is ImageFormat.Tiff) ReadStrips(bytes, header.Height);
         }
         else
         {
@@ -171,6 +172,14 @@ internal static class Targets
                 outcome.Failure is not null && outcome.Reason.EndsWith('.'),
                 "the probe returned neither a header nor a failure with a reason");
         }
+    }
+
+    private static void ReadStrips(byte[] bytes, int height)
+    {
+        var strips = TiffStrips.Read(bytes, height, samples: 3) ?? TiffStrips.Read(bytes, height, samples: 1);
+        if (strips is null) return;
+        Require((long)strips.Ranges.Count * strips.Rows >= height, "the strips do not cover the image");
+        Require(strips.Ranges.All(strip => strip.End.Value <= bytes.Length), "a strip is outside the file");
     }
 
     private static void ReadTrack(byte[] bytes, int frames)

@@ -29,15 +29,10 @@ internal static class CompareCommand
         AllowMultipleArgumentsPerToken = true,
     };
 
-    private static readonly Option<string?> Baseline = new("--baseline")
-    {
-        Description = "Path of another build of millrace, to compare CPU time, sizes and scores with.",
-    };
-
     public static Command Create()
     {
         const string Text = "Compare speed, file sizes at equal quality, and memory with node + sharp.";
-        var command = new Command("compare", Text) { Rounds, Seconds, Jobs, Baseline };
+        var command = new Command("compare", Text) { Rounds, Seconds, Jobs, BenchOptions.Baseline };
         command.SetAction(RunAsync);
         return command;
     }
@@ -55,8 +50,8 @@ internal static class CompareCommand
         paths = paths with { Images = sources.Folder };
         await using var millrace = await RunningServer.MillraceAsync(paths, "", cancellationToken);
         await using var sharp = await RunningServer.SharpAsync(paths, cancellationToken);
-        await using var baseline = parsed.GetValue(Baseline) is { } program
-            ? await RunningServer.MillraceAsync(paths, "", cancellationToken, program: Path.GetFullPath(program))
+        await using var baseline = parsed.GetValue(BenchOptions.Baseline) is { } program
+            ? await RunningServer.MillraceAsync(paths, "", cancellationToken, program.FullName)
             : null;
         var servers = new Servers(millrace, sharp, baseline);
         await MeasureMemoryAsync(servers, jobs[0], load, cancellationToken);
