@@ -25,6 +25,9 @@ internal sealed class RawClient : IDisposable
 
     public void EndSending() => _tcp.Client.Shutdown(SocketShutdown.Send);
 
+    /// <summary>Closes the connection with a TCP reset.</summary>
+    public void Reset() => _tcp.Client.Close(timeout: 0);
+
     /// <summary>Reads until the server closes or resets the connection.</summary>
     public async Task<string> ReadToEndAsync()
     {

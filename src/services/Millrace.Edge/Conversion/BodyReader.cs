@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
@@ -52,8 +53,14 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
         return Problem.Create(ProblemKinds.BodyTooSlow, found) with { ClosesConnection = true };
     }
 
-    /// <summary>Creates the error for a truncated or malformed request body.</summary>
-    public Problem ToProblem(HttpContext context, IOException e) => (e as BadHttpRequestException)?.StatusCode switch
+    /// <summary>Creates the error for a truncated or malformed request body. Aborts a reset connection.</summary>
+    public Problem ToProblem(HttpContext context, IOException e)
+    {
+        context.AbortIfReset(e);
+        return Describe(context, e);
+    }
+
+    private Problem Describe(HttpContext context, IOException e) => (e as BadHttpRequestException)?.StatusCode switch
     {
         StatusCodes.Status413PayloadTooLarge => HashedBuffer.TooManyBytes(limits.BytesMax),
         StatusCodes.Status408RequestTimeout =>

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Http.Serving;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Internal;
@@ -38,6 +39,7 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
             // The connection failed. The worker either delivers the result again or is detected as lost.
+            context.AbortIfReset(exception);
             return StatusCodes.Status408RequestTimeout;
         }
         open.InvalidResult(id, worker);

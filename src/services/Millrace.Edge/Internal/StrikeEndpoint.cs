@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Http.Serving;
 
 namespace Millrace.Edge.Internal;
 
@@ -21,6 +22,7 @@ internal sealed class StrikeEndpoint(PoisonCheck poison)
         }
         catch (Exception exception) when (exception is IOException or OperationCanceledException)
         {
+            context.AbortIfReset(exception);
             // The worker logs the failure, and the strikes also arrive through the ledger.
             return;
         }

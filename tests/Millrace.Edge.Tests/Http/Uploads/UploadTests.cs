@@ -181,6 +181,24 @@ public sealed class UploadTests
         Assert.DoesNotContain(server.Log.All, line => line.Level >= LogLevel.Warning);
     }
 
+    // Whether the handler or Kestrel notices a reset first varies.
+    [Fact]
+    public async Task Body_WhenClientsResetTheirConnections_LogsNoWarning()
+    {
+        await using var server = await EdgeServer.StartAsync();
+
+        for (var i = 0; i < 20; i++)
+        {
+            using var client = await RawClient.ConnectAsync(server);
+            await client.SendAsync("POST /v1/images:convert HTTP/1.1\r\nHost: x\r\nContent-Length: 5000\r\n\r\nabc");
+            await server.Measured.UntilGaugeAsync("millrace.edge.in_flight", 1);
+            client.Reset();
+            await server.Measured.UntilGaugeAsync("millrace.edge.in_flight", 0);
+        }
+
+        Assert.DoesNotContain(server.Log.All, line => line.Level >= LogLevel.Warning);
+    }
+
     [Fact]
     public async Task Body_WhenClientHalfCloses_NeverSucceeds()
     {
