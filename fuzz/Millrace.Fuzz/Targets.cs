@@ -164,7 +164,7 @@ internal static class Targets
                 "the shape is out of range");
             if (header.Format is ImageFormat.Avif or ImageFormat.Heic && HeifImage.Read(bytes, header) is { } image)
                 Require(image.Tiles.Count % image.Columns == 0, "the tiles do not form a grid");
-            if (header.Format is ImageFormat.Tiff) ReadStrips(bytes, header.Height);
+            ReadStrips(bytes, header);
         }
         else
         {
@@ -174,8 +174,10 @@ internal static class Targets
         }
     }
 
-    private static void ReadStrips(byte[] bytes, int height)
+    private static void ReadStrips(byte[] bytes, ImageHeader header)
     {
+        if (header.Format != ImageFormat.Tiff) return;
+        var height = header.Height;
         var strips = TiffStrips.Read(bytes, height, samples: 3) ?? TiffStrips.Read(bytes, height, samples: 1);
         if (strips is null) return;
         Require((long)strips.Ranges.Count * strips.Rows >= height, "the strips do not cover the image");
