@@ -34,7 +34,7 @@ public sealed partial class InstructionTests(Kernels kernels)
     [InlineData("p01-aitzgorri.jpg", "crop=203,101,901,601&width=300&padding=15", 31.2, Traits = ["Length", "long"])]
     [InlineData("p01-aitzgorri.jpg", "width=200&height=200&fit=cover&gravity=smart", 32.8, Traits = ["Length", "long"])]
     [InlineData("p2x-kodak23.jpg", "", 31.4, Traits = ["Length", "long"])]
-    [InlineData("other/kodak23.png", "width=400&format=webp", 74.5, Traits = ["Length", "long"])]
+    [InlineData("other/kodak23.png", "width=400&format=webp", 67.9, Traits = ["Length", "long"])]
     public async Task Conversion_ExecutesExpectedInstructionCount(
         string photo, string transform, double millions)
     {
