@@ -33,7 +33,7 @@ public sealed class PlanTests
         + "--conversion-ms 1000 --client-ms 9000";
 
     [Theory]
-    [InlineData(Cached, "API servers", 2, 8582, "cores", 1.16525, "Gbit/s", 0.64)]
+    [InlineData(Cached, "API servers", 2, 8734, "cores", 1.145, "Gbit/s", 0.64)]
     [InlineData(Cached, "workers", 3, 3636, "cores", 5.5, "Gbit/s", 0.44)]
     [InlineData(Cached, "usage ledger", null, 3000, "rows/s", 300.0)]
     [InlineData(Slow, "workers", 10, 450, "kernels", 2000.0)]
@@ -97,7 +97,7 @@ public sealed class PlanTests
     }
 
     [Theory]
-    [InlineData("--rps 50", true, "puts/s")]
+    [InlineData("--rps 50", true, "cores")]
     [InlineData("--rps 50 --cores 2 --conversion avif-1024", false, "cores")]
     [InlineData("--rps 500 --jobs-percent 100", false, "puts/s")]
     [InlineData("--rps 5000 --jobs-percent 0", false, "cores")]
@@ -114,7 +114,7 @@ public sealed class PlanTests
     {
         var figures = (await PlanAsync("--rps 10 --conversion webp-1024 --result-kb 9"))["figures"]!;
 
-        Assert.Equal((29, 9), ((int)figures["kernelMs"]!, (int)figures["resultKb"]!));
+        Assert.Equal((46, 9), ((int)figures["kernelMs"]!, (int)figures["resultKb"]!));
     }
 
     [Fact]

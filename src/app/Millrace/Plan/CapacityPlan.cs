@@ -26,8 +26,8 @@ internal sealed record CapacityPlan(
     /// <summary>Measured size of a usage record in Parquet, in bytes.</summary>
     private const double BytesPerRecord = 24.5;
 
-    /// <summary>Measured CPU time of a single server per conversion, excluding its kernels, in ms.</summary>
-    private const double SingleServerMs = 1.2;
+    /// <summary>CPU time of a single server per conversion, excluding its kernels, in ms.</summary>
+    private const double SingleServerMs = 2.2;
 
     /// <summary>Measured objects per second that a single server's file store writes.</summary>
     private const double FileStorePuts = 640;

@@ -11,13 +11,13 @@ internal sealed record ConversionKind(string Format, int Width, double KernelMs,
     public static IReadOnlyList<ConversionKind> All { get; } =
     [
         new("jpeg", 300, new PlanFigures().KernelMs, new PlanFigures().ResultKb),
-        new("jpeg", 1024, 15, 85),
-        new("webp", 300, 8, 12),
-        new("webp", 1024, 29, 77),
-        new("avif", 300, 11, 12),
-        new("avif", 1024, 78, 68),
-        new("png", 300, 28, 129),
-        new("png", 1024, 186, 1040),
+        new("jpeg", 1024, 23, 85),
+        new("webp", 300, 10, 12),
+        new("webp", 1024, 46, 77),
+        new("avif", 300, 16, 12),
+        new("avif", 1024, 87, 68),
+        new("png", 300, 33, 129),
+        new("png", 1024, 290, 1040),
     ];
 
     /// <summary>The names of all kinds, separated by commas.</summary>

@@ -1,8 +1,8 @@
 namespace Millrace.Plan;
 
 /// <summary>
-/// The inputs of a capacity plan. Costs are in milliseconds of CPU time; their defaults were measured on the project's
-/// benchmark machine.
+/// The inputs of a capacity plan. Costs are in milliseconds of CPU time; their defaults are those of the package, from
+/// <c>./dev bench serving</c> and <c>./dev bench encoders</c>.
 /// </summary>
 internal sealed record PlanFigures
 {
@@ -49,13 +49,13 @@ internal sealed record PlanFigures
     public double BusyPercent { get; init; } = 70;
 
     /// <summary>CPU time of an edge per request.</summary>
-    public double EdgeMs { get; init; } = 1.4;
+    public double EdgeMs { get; init; } = 2.7;
 
     /// <summary>CPU time of a worker per conversion, excluding its kernels.</summary>
-    public double WorkerMs { get; init; } = 0.75;
+    public double WorkerMs { get; init; } = 1.1;
 
     /// <summary>CPU time of a kernel per conversion.</summary>
-    public double KernelMs { get; init; } = 6;
+    public double KernelMs { get; init; } = 11;
 
     /// <summary>Time for which a conversion occupies a kernel, if it is longer than the CPU time.</summary>
     public double ConversionMs { get; init; }
@@ -64,7 +64,7 @@ internal sealed record PlanFigures
     public double ClientMs { get; init; } = 100;
 
     /// <summary>CPU time per queue message under load, summed over all queue nodes.</summary>
-    public double QueueMs { get; init; } = 1.4;
+    public double QueueMs { get; init; } = 2.3;
 
     /// <summary>
     /// Rows per second that the usage ledger can write. The default is DynamoDB's default quota per table.

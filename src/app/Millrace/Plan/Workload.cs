@@ -7,7 +7,7 @@ namespace Millrace.Plan;
 internal sealed class Workload(PlanFigures figures)
 {
     /// <summary>Measured CPU time of an edge per cache hit, in ms.</summary>
-    private const double CacheHitMs = 0.145;
+    private const double CacheHitMs = 0.1;
 
     /// <summary>
     /// Number of objects stored per job: the source image, the job record, the worker's claim, the result image and the
