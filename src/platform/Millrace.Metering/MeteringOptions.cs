@@ -89,7 +89,7 @@ public sealed record MeteringOptions
 
     /// <summary>
     /// Maximum number of records per segment. A full segment is uploaded immediately. Range: 1 to 1,000,000. Default:
-    /// 250,000, which produces a file of about 4 MB and needs about 100 MB of memory to encode.
+    /// 250,000, which produces a file of up to about 6 MB.
     /// </summary>
     [Range(1, 1_000_000)] public int SegmentRecordsMax { get; init; } = 250_000;
 

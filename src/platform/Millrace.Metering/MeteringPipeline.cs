@@ -47,7 +47,9 @@ public sealed partial class MeteringPipeline : IDisposable
             ledger is null ? null : new LedgerDelivery(ledger, _options),
             store is null
                 ? null
-                : new RawDelivery(store, _options, time, metrics, loggers.CreateLogger<RawDelivery>()),
+                : new RawDelivery(
+                    store, _options, time, metrics, loggers.CreateLogger<RawDelivery>(),
+                    epoch => new ParquetSegmentEncoder(epoch)),
         ];
         foreach (var delivery in deliveries.OfType<IDelivery>())
         {

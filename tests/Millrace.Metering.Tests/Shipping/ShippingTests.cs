@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
+using Millrace.Metering.Shipping;
 using Millrace.Testing;
 
 namespace Millrace.Metering.Tests.Shipping;
@@ -51,6 +52,27 @@ public sealed class ShippingTests : IDisposable
                 ],
                 row);
         }
+    }
+
+    [Fact]
+    public async Task Ship_WithSeveralRowGroups_StoresEachRecordOnceInItsHour()
+    {
+        const int Group = RawDelivery.GroupRecords;
+        using var recorder = Start(options => options with { FileBytes = 256 * 1024 });
+        var start = _time.GetUtcNow();
+        var made = recorder.Record(Group + 1);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        made.AddRange(recorder.Record(9));
+        _time.Advance(TimeSpan.FromMinutes(1));
+        made.AddRange(recorder.Record(Group));
+        await recorder.ShipAsync();
+
+        Assert.Equal(
+            [(1, Group + 10, start, start.AddSeconds(1)), (Group + 11, Group, _time.GetUtcNow(), _time.GetUtcNow())],
+            RawSegments.Manifests(_store).Select(one => (one.First, one.Records, one.EarliestAt, one.LatestAt)));
+        Assert.Equal(
+            made.Select(record => record.Id.ToString()),
+            RawSegments.Query(_store, "SELECT id FROM usage ORDER BY sequence").Select(row => (string)row[0]));
     }
 
     [Fact]

@@ -51,8 +51,7 @@ internal sealed class SimJournal(
             new LedgerDelivery(new SimUsageLedger(ledger, network, process), options),
             new RawDelivery(
                 new SimStore(bucket, network, process), options, process.Time, metrics,
-                new SimLog<RawDelivery>(process),
-                (segment, _, _) => Task.FromResult(SimSegmentSerializer.Write(segment))),
+                new SimLog<RawDelivery>(process), epoch => new SimSegmentSerializer(epoch)),
         ];
         var (views, loops) = (new List<IReadOnlyList<EpochJournal>>(), new List<ShippingLoop>());
         foreach (var delivery in deliveries)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Millrace.Core.Tickets;
+using Millrace.Metering.Journal;
 using Millrace.Metering.Shipping;
 
 namespace Millrace.Simulation.Usage;
@@ -8,21 +9,23 @@ namespace Millrace.Simulation.Usage;
 /// <summary>
 /// A text format that replaces Parquet for segments. Each line has one record's position, name and time.
 /// </summary>
-internal static class SimSegmentSerializer
+internal sealed class SimSegmentSerializer(EpochName epoch) : ISegmentEncoder
 {
-    /// <summary>Serializes a segment.</summary>
-    public static MemoryStream Write(SegmentBuilder segment)
+    private readonly StringBuilder _text = new();
+
+    public Task WriteAsync(IReadOnlyList<JournalEntry> entries, CancellationToken cancellationToken)
     {
-        var text = new StringBuilder();
-        foreach (var entry in segment.Entries)
+        foreach (var entry in entries)
         {
-            var (mark, record) = (FormatMark(segment, entry.Sequence), entry.Record);
+            var (mark, record) = (FormatMark(entry.Sequence), entry.Record);
             var name = record.Lane == Lane.Bulk ? record.Id.ToString("N") : mark;
-            text.Append(CultureInfo.InvariantCulture, $"{mark} {name} {record.At.ToUnixTimeMilliseconds()}\n");
+            _text.Append(CultureInfo.InvariantCulture, $"{mark} {name} {record.At.ToUnixTimeMilliseconds()}\n");
         }
-        var bytes = Encoding.ASCII.GetBytes(text.ToString());
-        return new MemoryStream(bytes, 0, bytes.Length, false, publiclyVisible: true);
+        return Task.CompletedTask;
     }
+
+    public Task<Memory<byte>> CompleteAsync(string records) =>
+        Task.FromResult<Memory<byte>>(Encoding.ASCII.GetBytes(_text.ToString()));
 
     /// <summary>Parses a segment.</summary>
     public static IEnumerable<SegmentLine> Read(byte[] bytes) =>
@@ -35,8 +38,8 @@ internal static class SimSegmentSerializer
                 long.Parse(mark[2], CultureInfo.InvariantCulture), parts[1]);
         });
 
-    private static string FormatMark(SegmentBuilder segment, long sequence) =>
-        string.Create(CultureInfo.InvariantCulture, $"{segment.Epoch.Recorder}.{segment.Epoch.Epoch}.{sequence}");
+    private string FormatMark(long sequence) =>
+        string.Create(CultureInfo.InvariantCulture, $"{epoch.Recorder}.{epoch.Epoch}.{sequence}");
 }
 
 /// <summary>One record in a segment.</summary>

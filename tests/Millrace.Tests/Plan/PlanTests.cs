@@ -63,8 +63,8 @@ public sealed class PlanTests
     }
 
     [Theory]
-    [InlineData(Small, "object store", "puts/s", 1800, 1_080_000_000_000, 2_116_800_000)]
-    [InlineData(Large, "API servers", "Gbit/s", 16667, 0, 21_168_000_000)]
+    [InlineData(Small, "object store", "puts/s", 1800, 1_080_000_000_000, 2_229_120_000)]
+    [InlineData(Large, "API servers", "Gbit/s", 16667, 0, 22_291_200_000)]
     public async Task Plan_ReportsTheFirstBottleneckAndDailyStorage(
         string arguments, string part, string limit, int rps, long jobBytes, long recordBytes)
     {

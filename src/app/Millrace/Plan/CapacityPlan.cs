@@ -24,7 +24,7 @@ internal sealed record CapacityPlan(
     private const double SecondsPerBatch = 10;
 
     /// <summary>Measured size of a usage record in Parquet, in bytes.</summary>
-    private const double BytesPerRecord = 24.5;
+    private const double BytesPerRecord = 25.8;
 
     /// <summary>CPU time of a single server per conversion, excluding its kernels, in ms.</summary>
     private const double SingleServerMs = 2.2;

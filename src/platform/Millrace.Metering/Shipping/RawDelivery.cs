@@ -8,21 +8,19 @@ using Parquet;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>Encodes a segment file. The same records must always produce the same bytes.</summary>
-/// <param name="records">A hash of the shipment's records, which is stored in the file's metadata.</param>
-internal delegate Task<MemoryStream> WriteSegment(
-    SegmentBuilder segment, string records, CancellationToken cancellationToken);
-
 /// <summary>
 /// Ships raw records to the object store. For each hour in a shipment, uploads a Parquet segment followed by its
 /// manifest. Neither object is ever overwritten.
 /// </summary>
 internal sealed partial class RawDelivery(
     IObjectStore store, MeteringOptions options, TimeProvider time, MeteringMetrics metrics,
-    ILogger<RawDelivery> logger, WriteSegment? write = null) : IDelivery
+    ILogger<RawDelivery> logger, Func<EpochName, ISegmentEncoder> createEncoder) : IDelivery
 {
-    private readonly WriteSegment _write =
-        write ?? ((segment, records, cancellationToken) => segment.WriteAsync(records, cancellationToken));
+    /// <summary>
+    /// The number of records that are decoded at a time, and so the size of a row group. Larger groups compress better,
+    /// but need more memory.
+    /// </summary>
+    public const int GroupRecords = 8_192;
 
     private TimeSpan? _clockOffset;
 
@@ -36,20 +34,26 @@ internal sealed partial class RawDelivery(
     {
         var hours = new SortedDictionary<long, SegmentBuilder>();
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        epoch.Read(cut, (sequence, payload) =>
+        for (var first = cut.First; first <= cut.Last; first += GroupRecords)
         {
-            Hash(hash, sequence, payload);
-            var entry = JournalFrame.Read(sequence, payload);
-            var hour = entry.Record.At.ToUnixTimeSeconds() / 3600;
-            if (!hours.TryGetValue(hour, out var segment)) hours[hour] = segment = new(epoch.Name);
-            segment.Add(entry);
-        });
+            epoch.Read(cut with { First = first, Last = Math.Min(cut.Last, first + GroupRecords - 1) }, Add);
+            foreach (var segment in hours.Values) await segment.FlushAsync(cancellationToken);
+        }
         var records = Convert.ToHexStringLower(hash.GetCurrentHash());
         foreach (var (hour, segment) in hours)
         {
             await StoreAsync(
                 epoch.Name, DateTimeOffset.FromUnixTimeSeconds(hour * 3600), segment, records,
                 cancellationToken);
+        }
+
+        void Add(long sequence, ReadOnlySpan<byte> payload)
+        {
+            Hash(hash, sequence, payload);
+            var entry = JournalFrame.Read(sequence, payload);
+            var hour = entry.Record.At.ToUnixTimeSeconds() / 3600;
+            if (!hours.TryGetValue(hour, out var segment)) hours[hour] = segment = new(createEncoder(epoch.Name));
+            segment.Add(entry);
         }
     }
 
@@ -82,8 +86,7 @@ internal sealed partial class RawDelivery(
         CancellationToken cancellationToken)
     {
         var key = UsageKeys.Segment(options.Region, hour, epoch.Recorder, epoch.Epoch, segment.First, segment.Last);
-        using var file = await _write(segment, records, cancellationToken);
-        var bytes = file.GetBuffer().AsMemory(0, (int)file.Length);
+        var bytes = await segment.CompleteAsync(records);
         if (await store.PutAsync(key, bytes, PutMode.Create, cancellationToken) == PutOutcome.Exists)
             bytes = await VerifyExistingSegmentAsync(key, bytes, records, cancellationToken);
         var manifest = CreateManifest(epoch, segment, bytes.Span);
@@ -108,7 +111,7 @@ internal sealed partial class RawDelivery(
         if (bytes.AsSpan().SequenceEqual(made.Span)) return made;
         await using var reader = await ParquetReader.CreateAsync(
             new MemoryStream(bytes), null, false, cancellationToken);
-        return reader.CustomMetadata.GetValueOrDefault(SegmentBuilder.RecordsKey) == records
+        return reader.CustomMetadata.GetValueOrDefault(ParquetSegmentEncoder.RecordsKey) == records
             ? bytes
             : throw new ObjectStoreException(
                 ObjectStoreFault.Broken,

@@ -1,133 +1,41 @@
-using Millrace.Core.Usage;
-using Millrace.Imaging.Formats;
 using Millrace.Metering.Journal;
-using Parquet;
-using Parquet.Schema;
 
 namespace Millrace.Metering.Shipping;
 
-/// <summary>
-/// Collects the records of one hour and encodes them as a Parquet segment. The same records always produce the same
-/// bytes.
-/// </summary>
-internal sealed class SegmentBuilder(EpochName epoch)
+/// <summary>Passes the records of one hour to an encoder in groups, and sums them up for the manifest.</summary>
+internal sealed class SegmentBuilder(ISegmentEncoder encoder)
 {
-    /// <summary>The Parquet metadata key for the hash that identifies the segment's records.</summary>
-    public const string RecordsKey = "millrace.records";
-
-    /// <summary>
-    /// Columns that use delta encoding because their values are small or close to the preceding value.
-    /// </summary>
-    private static readonly string[] DeltaEncodedColumns =
-    [
-        UsageColumns.At, UsageColumns.BytesIn, UsageColumns.BytesOut, UsageColumns.Epoch, UsageColumns.Sequence,
-    ];
-
-    private static readonly ParquetOptions Options = CreateOptions();
-    private readonly List<JournalEntry> _entries = [];
+    private readonly List<JournalEntry> _group = [];
 
     /// <summary>Sequence number of the first record.</summary>
-    public long First => _entries[0].Sequence;
+    public long First { get; private set; }
 
     /// <summary>Sequence number of the last record.</summary>
-    public long Last => _entries[^1].Sequence;
+    public long Last { get; private set; }
 
-    public int Count => _entries.Count;
+    public int Count { get; private set; }
 
-    /// <summary>The records, in sequence order.</summary>
-    public IReadOnlyList<JournalEntry> Entries => _entries;
+    public DateTimeOffset EarliestAt { get; private set; } = DateTimeOffset.MaxValue;
 
-    /// <summary>The epoch that the records belong to.</summary>
-    public EpochName Epoch => epoch;
-
-    public DateTimeOffset EarliestAt => _entries.Min(entry => entry.Record.At);
-
-    public DateTimeOffset LatestAt => _entries.Max(entry => entry.Record.At);
+    public DateTimeOffset LatestAt { get; private set; } = DateTimeOffset.MinValue;
 
     /// <summary>Adds a record. Records must be added in sequence order.</summary>
-    public void Add(JournalEntry entry) => _entries.Add(entry);
-
-    /// <summary>Encodes the records as a Parquet file.</summary>
-    /// <param name="records">A hash of the shipment's records, which is stored in the file's metadata.</param>
-    public async Task<MemoryStream> WriteAsync(string records, CancellationToken cancellationToken)
+    public void Add(JournalEntry entry)
     {
-        var file = new MemoryStream();
-        var fields = CreateFields();
-        await using (var writer = await ParquetWriter.CreateAsync(
-            new ParquetSchema(fields.Select(each => each.Field)), file, Options, false, cancellationToken))
-        {
-            writer.CustomMetadata = new Dictionary<string, string> { [RecordsKey] = records };
-            using var group = writer.CreateRowGroup();
-            foreach (var (field, write) in fields) await write(group, field);
-        }
-        file.Position = 0;
-        return file;
+        if (Count++ == 0) First = entry.Sequence;
+        Last = entry.Sequence;
+        if (entry.Record.At < EarliestAt) EarliestAt = entry.Record.At;
+        if (entry.Record.At > LatestAt) LatestAt = entry.Record.At;
+        _group.Add(entry);
     }
 
-    private (DataField Field, Func<ParquetRowGroupWriter, DataField, Task> Write)[] CreateFields() =>
-    [
-        CreateStringField(UsageColumns.Id, entry => entry.Record.Id.ToString()),
-        CreateStringField(UsageColumns.Tenant, entry => entry.Record.Tenant),
-        CreateInt64Field(UsageColumns.At, entry => entry.Record.At.ToUnixTimeMilliseconds()),
-        CreateInt32Field(UsageColumns.Lane, entry => (int)entry.Record.Lane),
-        CreateInt32Field(UsageColumns.Class, entry => (int)entry.Record.Class),
-        CreateStringField(UsageColumns.Source, entry => entry.Record.Source?.Name() ?? ""),
-        CreateStringField(UsageColumns.Result, entry => entry.Record.Result?.Name() ?? ""),
-        CreateInt64Field(UsageColumns.BytesIn, entry => entry.Record.BytesIn),
-        CreateInt64Field(UsageColumns.BytesOut, entry => entry.Record.BytesOut),
-        CreateInt64Field(UsageColumns.Pixels, entry => entry.Record.Pixels),
-        CreateInt32Field(UsageColumns.Results, entry => entry.Record.Results),
-        CreateNullableInt32Field(UsageColumns.AvifResults, entry => entry.Record.Counts?.Avif),
-        CreateNullableInt32Field(UsageColumns.AnimationResults, entry => entry.Record.Counts?.Animation),
-        CreateInt32Field(UsageColumns.Status, entry => entry.Record.Status),
-        CreateInt64Field(UsageColumns.Duration, entry => (long)entry.Record.Duration.TotalMicroseconds),
-        CreateField(UsageColumns.IsBillable, entry => entry.Record.IsBillable),
-        CreateStringField(UsageColumns.Recorder, _ => epoch.Recorder),
-        CreateInt64Field(UsageColumns.Epoch, _ => epoch.Epoch),
-        CreateInt64Field(UsageColumns.Sequence, entry => entry.Sequence),
-        CreateInt64Field(UsageColumns.Shift, entry => entry.ShiftMilliseconds),
-    ];
-
-    private (DataField, Func<ParquetRowGroupWriter, DataField, Task>) CreateInt64Field(
-        string name, Func<JournalEntry, long> value) => CreateField(name, value);
-
-    private (DataField, Func<ParquetRowGroupWriter, DataField, Task>) CreateInt32Field(
-        string name, Func<JournalEntry, int> value) => CreateField(name, value);
-
-    private (DataField, Func<ParquetRowGroupWriter, DataField, Task>) CreateField<T>(
-        string name, Func<JournalEntry, T> value)
-        where T : struct => (
-            new DataField<T>(name, false),
-            (group, field) => group.WriteAsync<T>(field, GetColumnValues(value), null, null, CancellationToken.None));
-
-    private (DataField, Func<ParquetRowGroupWriter, DataField, Task>) CreateNullableInt32Field(
-        string name, Func<JournalEntry, int?> value) => (
-            new DataField<int>(name, true),
-            (group, field) => group.WriteAsync<int>(field, GetColumnValues(value), null, null, CancellationToken.None));
-
-    private (DataField, Func<ParquetRowGroupWriter, DataField, Task>) CreateStringField(
-        string name, Func<JournalEntry, string> value) => (
-            new DataField(name, typeof(string), false),
-            (group, field) => group.WriteAsync(field, GetColumnValues(value)));
-
-    private T[] GetColumnValues<T>(Func<JournalEntry, T> value)
+    /// <summary>Encodes and releases the records that were added since the last call.</summary>
+    public async Task FlushAsync(CancellationToken cancellationToken)
     {
-        var column = new T[_entries.Count];
-        for (var i = 0; i < column.Length; i++) column[i] = value(_entries[i]);
-        return column;
+        if (_group.Count > 0) await encoder.WriteAsync(_group, cancellationToken);
+        _group.Clear();
     }
 
-    private static ParquetOptions CreateOptions()
-    {
-        var options = new ParquetOptions
-        {
-            CompressionMethod = CompressionMethod.Zstd,
-            CompressionLevel = System.IO.Compression.CompressionLevel.Optimal,
-        };
-        foreach (var name in DeltaEncodedColumns)
-        {
-            options.ColumnEncodingHints[name] = EncodingHint.DeltaBinaryPacked;
-        }
-        return options;
-    }
+    /// <summary>Returns the file with all flushed records.</summary>
+    public Task<Memory<byte>> CompleteAsync(string records) => encoder.CompleteAsync(records);
 }
