@@ -89,7 +89,7 @@ public sealed class ProgressiveTests(Kernels kernels)
     [InlineData("width=100")]
     [InlineData("width=900")]
     [InlineData("crop=500,400,10,10&width=200")]
-    [InlineData("metadata=keep&rotate=90")]
+    [InlineData("metadata=keep&thumbnail=true&rotate=90")]
     public async Task Convert_AfterRewrite_ProducesSameOutput(string transform)
     {
         var expected = await kernels.ConvertAsync(SequentialTranscoder.Rewrite(Photo)!, transform);

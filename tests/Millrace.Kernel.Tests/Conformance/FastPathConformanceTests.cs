@@ -14,8 +14,8 @@ public sealed class FastPathConformanceTests(Kernels kernels)
 {
     private const int BlockSide = 8;
 
-    // libvips scales an image whose profile is kept. With a crop, it decodes at full size.
-    private const string GeneralPath = "&color=keep&crop=9999,9999";
+    // libvips scales an image whose thumbnail is requested. With a crop, it decodes at full size.
+    private const string GeneralPath = "&thumbnail=true&color=keep&crop=9999,9999";
 
     private static readonly Tolerance Limit = new(1.5, 4, 4);
 

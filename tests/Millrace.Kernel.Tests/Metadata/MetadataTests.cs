@@ -130,6 +130,35 @@ public sealed class MetadataTests(Kernels kernels)
         Assert.True(exif.GetValue(ExifTag.Orientation) is null or { Value: 1 }, "The EXIF orientation was not reset.");
     }
 
+    // A request for the embedded thumbnail makes libvips scale a JPEG.
+    [Theory]
+    [InlineData("metadata=keep", true)]
+    [InlineData("metadata=keep", false)]
+    [InlineData("color=keep", true)]
+    [InlineData("metadata=keep&color=keep&height=20&fit=cover&gravity=smart", true)]
+    [InlineData("metadata=keep&color=keep&grayscale=true", true)]
+    public async Task Keep_WritesTheSameMetadataOnBothRoutes(string options, bool hasExif)
+    {
+        using var photo = new MagickImage(Source) { Density = new(118, DensityUnit.PixelsPerCentimeter) };
+        if (!hasExif) photo.RemoveProfile("exif");
+        photo.SetProfile(ColorProfiles.AdobeRGB1998);
+        var source = photo.ToByteArray(MagickFormat.Jpeg);
+
+        var found = await kernels.ConvertAsync(source, "width=30&" + options);
+
+        var expected = await kernels.ConvertAsync(source, "width=30&thumbnail=true&" + options);
+        Assert.Equal(("fast_scaler", "general"), (found.Route.Name, expected.Route.Name));
+        Assert.Equal(GetMetadata(expected.Bytes), GetMetadata(found.Bytes));
+
+        // The quantization tables follow the metadata.
+        static byte[] GetMetadata(byte[] jpeg)
+        {
+            var end = 2;
+            while (jpeg[end + 1] != 0xDB) end += 2 + (jpeg[end + 2] << 8) + jpeg[end + 3];
+            return jpeg[..end];
+        }
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("crop=30,20&width=20")]

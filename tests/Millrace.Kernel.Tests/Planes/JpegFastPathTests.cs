@@ -7,12 +7,12 @@ using Millrace.Testing;
 namespace Millrace.Kernel.Tests.Planes;
 
 /// <summary>
-/// Tests that the JPEG fast path matches libvips in quality and error handling. A request that keeps the color
-/// profile is always scaled by libvips, so the tests send each request with and without that option.
+/// Tests that the JPEG fast path matches libvips in quality and error handling. A request for the embedded
+/// thumbnail is always scaled by libvips, so the tests send each request with and without that option.
 /// </summary>
 public sealed class JpegFastPathTests(Kernels kernels)
 {
-    private const string ThroughLibvips = "&color=keep";
+    private const string ThroughLibvips = "&thumbnail=true";
 
     /// <summary>Maximum SSIM loss for any one photograph, and for the average of all patterns.</summary>
     private const double LossMax = 0.005;

@@ -9,8 +9,8 @@ namespace Millrace.Kernel.Tests.Planes;
 /// <summary>Tests that each option gives the same image whether the planes or libvips scale it.</summary>
 public sealed class RouteAgreementTests(Kernels kernels)
 {
-    // This option has no effect on the pixels, except that libvips scales and encodes them.
-    private const string ThroughLibvips = "&metadata=keep";
+    // These options have no effect on the pixels of a JPEG, except that libvips scales and encodes them.
+    private const string ThroughLibvips = "&thumbnail=true&metadata=keep";
     private const string Output = "&format=jpeg&quality=98";
 
     private static readonly Tolerance Limit = new(1.5, 4, 4);

@@ -11,6 +11,7 @@ public sealed class SharedDecodeTests
     [
         ["width=300&format=webp", "width=300&format=jpeg", "width=280&height=280&fit=cover&format=png"],
         ["width=300&format=jpeg", "width=300&format=jpeg&rotate=90&metadata=keep", "width=250&color=keep&format=png"],
+        ["width=300&format=jpeg", "width=300&rotate=90&thumbnail=true", "width=250&thumbnail=true&format=png"],
 
         // These transforms gain nothing from sharing, but the results must still be identical.
         ["width=100&format=png", "width=900&enlarge=true&format=jpeg", "trim=10&width=90&format=png"],

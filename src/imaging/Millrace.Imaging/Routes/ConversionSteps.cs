@@ -42,7 +42,7 @@ public static class ConversionSteps
             or not { MinWidth: null, MinHeight: null, SideLimit: null }, Neutral),
         new("tilt", t => t.Tilt != 0, SubsamplesEarly | SharesDecode) { Buffers = StepBuffers.Canvas },
         new("crop to the target size", t => t.Gravity != Gravity.Center || t.Centering != Centering.Exact, Neutral),
-        new("keep the profile", t => t.Color == ColorPolicy.Keep, Copying & ~ScalesPlanes)
+        new("keep the profile", t => t.Color == ColorPolicy.Keep, Copying & ~(ScalesPlanes | SubsamplesEarly))
         {
             Apply = x => x.ConvertRequestedColors(),
             Reason = RouteReason.Metadata,

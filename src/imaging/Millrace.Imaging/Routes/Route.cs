@@ -68,10 +68,12 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         _ => RouteReason.SourceFormat,
     };
 
-    // A JPEG is always decoded to 8 bits, so it has no depth to keep.
+    // A JPEG is always decoded to 8 bits, so it has no depth to keep. Its profile and metadata are copied afterwards.
     private static RouteReason? CheckSteps(Transform transform, RouteFacts facts) => ConversionSteps.FindWithout(
         StepTraits.ScalesPlanes,
-        facts.Source.Format == ImageFormat.Jpeg ? transform with { KeepsDepth = false } : transform)?.Reason;
+        facts.Source.Format == ImageFormat.Jpeg
+            ? transform with { KeepsDepth = false, Color = ColorPolicy.Srgb, Metadata = MetadataPolicy.Strip }
+            : transform)?.Reason;
 
     // Rounding to YCbCr changes colors by up to two levels, which is negligible only if the source or the output is
     // lossy. Only JPEG sources are known to be lossy.

@@ -18,7 +18,7 @@ namespace Millrace.Kernel.Conversion;
 /// </summary>
 internal static class PlanarScaler
 {
-    /// <summary>Decodes and scales the source image, and converts it to sRGB.</summary>
+    /// <summary>Decodes and scales the source image, and converts it to sRGB unless it keeps its profile.</summary>
     /// <param name="shared">The decode cache of the source image, or null for a single result.</param>
     /// <param name="isAllowed">Returns whether the result is within the limits.</param>
     /// <returns>The image, or the reason to leave it to libvips, which reports any error.</returns>
@@ -51,7 +51,7 @@ internal static class PlanarScaler
             FromSource = toScaled * Matrix3x2.CreateTranslation(-framing.Place.X, -framing.Place.Y),
             Faces = faces,
         };
-        return (Finish(picture, source, transform, facts, plan), RouteReason.None);
+        return (Finish(picture, bytes, source, transform, facts, plan), RouteReason.None);
     }
 
     // Returns null if the decoder does not support the file.
@@ -65,13 +65,17 @@ internal static class PlanarScaler
     };
 
     private static WorkingImage Finish(
-        WorkingImage picture, IPlanarSource source, Transform transform, RouteFacts facts, ScalePlan plan)
+        WorkingImage picture, byte[] bytes, IPlanarSource source, Transform transform, RouteFacts facts, ScalePlan plan)
     {
         try
         {
             if (transform.Metadata == MetadataPolicy.Copyright) picture.Notices = source.ReadNotices();
-            Colors.ToSrgb(picture, source.Profile);
+            if (Colors.KeepsColors(transform) && !source.Profile.IsEmpty)
+                picture.Apply(image => Colors.WithProfile(image, source.Profile.ToArray()));
+            else Colors.ToSrgb(picture, source.Profile);
             Scaler.CropToBox(picture, transform, plan);
+            if (transform.Metadata == MetadataPolicy.Keep)
+                picture.Apply(image => SourceMetadata.CopyFromJpeg(image, bytes));
             if (!Route.Choose(transform, facts).EncodesPlanes || !transform.OrFormats.IsEmpty) picture.LeavePlanes();
             return picture;
         }

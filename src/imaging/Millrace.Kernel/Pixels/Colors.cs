@@ -20,14 +20,11 @@ internal static class Colors
     /// background cannot be composited under it. Other images are converted if they have a matching non-sRGB profile
     /// that the transform does not preserve.
     /// </summary>
-    public static bool NeedsIccTransform(Image image, Transform transform)
-    {
-        if (image.Interpretation == Enums.Interpretation.Cmyk) return true;
+    public static bool NeedsIccTransform(Image image, Transform transform) =>
+        image.Interpretation == Enums.Interpretation.Cmyk || (!KeepsColors(transform) && HasOtherProfile(image));
 
-        // A color profile no longer applies after conversion to grayscale.
-        var keeps = transform is { Color: ColorPolicy.Keep, Grayscale: false };
-        return !keeps && HasOtherProfile(image);
-    }
+    /// <summary>Returns whether the source's profile stays. It no longer applies after conversion to gray.</summary>
+    public static bool KeepsColors(Transform transform) => transform is { Color: ColorPolicy.Keep, Grayscale: false };
 
     /// <summary>
     /// Converts to 8-bit sRGB using the embedded profile, or a default offset printing profile for CMYK. Black point

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Privacy;
@@ -17,6 +18,7 @@ internal static class SourceMetadata
     private const string Orientation = "orientation";
     private const string Iptc = "iptc-data";
     private const string Xmp = "xmp-data";
+    private const string Unit = "resolution-unit";
 
     // An embedded thumbnail would reveal content that was cropped or blurred.
     private static readonly string[] Thumbnail = ["jpeg-thumbnail-data"];
@@ -45,6 +47,21 @@ internal static class SourceMetadata
         }
         var notices = picture.Notices ?? ReadNotices(picture.Image);
         picture.Notices = notices.Exif.IsEmpty ? notices with { Exif = fields } : notices;
+    }
+
+    /// <summary>Returns an upright image with the metadata that libvips reads from a JPEG file.</summary>
+    public static Image CopyFromJpeg(Image image, byte[] jpeg)
+    {
+        using var file = NetVips.Source.NewFromMemory(JpegRepair.Apply(jpeg));
+        using var header = Image.NewFromSource(file);
+        using var tagged = image.Mutate(mutable =>
+        {
+            foreach (var field in (string[])[Exif, Xmp, Iptc]) Replace(mutable, field, GetBlock(header, field));
+            mutable.Remove(Orientation);
+            mutable.Remove(ExifPrefix + "ifd0-Orientation");
+            if (header.Contains(Unit)) mutable.Set(GValue.GStrType, Unit, header.Get(Unit));
+        });
+        return tagged.Copy(xres: header.Xres, yres: header.Yres);
     }
 
     /// <summary>Returns the image with the notices as its only Exif, XMP and IPTC metadata.</summary>
