@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.FastPath;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Encode;
@@ -38,11 +39,9 @@ internal static class PlainPng
         var (width, height, bands) = (image.Width, image.Height, image.Bands);
         using var png = new PngWriter(
             width, height, 1, 8, new() { Palette = colors }, new() { CompressionLevel = level });
-        using var region = Region.New(image);
         var (indices, index) = (new byte[width], 0);
-        for (var y = 0; y < height; y++)
+        ImageRows.Read(image, row =>
         {
-            var row = region.Fetch(0, y, width, 1);
             for (var x = 0; x < width; x++)
             {
                 var color = PngPalette.ReadColor(row, x * bands, bands);
@@ -50,7 +49,7 @@ internal static class PlainPng
                 indices[x] = (byte)index;
             }
             png.Add(indices);
-        }
+        });
         return png.FinishExactly();
     }
 
@@ -59,13 +58,13 @@ internal static class PlainPng
     {
         var (width, height, step) = (image.Width, image.Height, image.Bands);
         using var png = new PngWriter(width, height, step, 8, EmbeddedMetadata.None, compression);
-        using var region = Region.New(image);
         // A black pixel precedes each row, and a vector can be read at its last byte.
         var length = step + png.RowBytes + Vector128<byte>.Count - 1;
         var (row, above, best, tried) = (new byte[length], new byte[length], new byte[length], new byte[length]);
-        for (var y = 0; y < height; y++, (row, above) = (above, row))
+        ImageRows.Read(image, pixels =>
         {
-            region.Fetch(0, y, width, 1).CopyTo(row, step);
+            (row, above) = (above, row);
+            pixels.CopyTo(row.AsSpan(step));
             var (type, costMin) = ((byte)0, int.MaxValue);
             foreach (var filter in filters)
             {
@@ -73,7 +72,7 @@ internal static class PlainPng
                 if (cost < costMin) (type, costMin, best, tried) = (filter.Type, cost, tried, best);
             }
             png.Add(best, type);
-        }
+        });
         return png.FinishExactly();
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using NetVips;
 
 namespace Millrace.Kernel.Encode;
@@ -43,20 +44,15 @@ internal static class PngFilters
     private static bool IsPhoto(Image image, int bytes) =>
         bytes > GraphicBytesPerSampleMax * image.Width * image.Height * (image.Bands - (image.HasAlpha() ? 1 : 0));
 
-    // Joins evenly spaced horizontal strips.
+    // Copies evenly spaced horizontal strips. Joining them with libvips takes longer than encoding an icon.
     private static Image Sample(Image image, int rows)
     {
-        var strips = new List<Image>(Strips);
-        try
-        {
-            var step = image.Height / Strips;
-            for (var i = 0; i < Strips; i++)
-                strips.Add(image.ExtractArea(0, (i * step) + ((step - rows) / 2), image.Width, rows));
-            return Image.Arrayjoin([.. strips], across: 1);
-        }
-        finally
-        {
-            strips.ForEach(strip => strip.Dispose());
-        }
+        using var region = Region.New(image);
+        var (step, strips) = (image.Height / Strips, new List<byte>());
+        for (var i = 0; i < Strips; i++)
+            strips.AddRange(region.Fetch(0, (i * step) + ((step - rows) / 2), image.Width, rows));
+        using var sample = Image.NewFromMemoryCopy<byte>(
+            CollectionsMarshal.AsSpan(strips), image.Width, Strips * rows, image.Bands, image.Format);
+        return sample.Copy(interpretation: image.Interpretation);
     }
 }
