@@ -19,6 +19,14 @@ public sealed class PngFilterTests(Kernels kernels)
         Assert.InRange(result.Bytes.Length, 1, 1.1 * Recompress(result.Bytes));
     }
 
+    [Fact]
+    public async Task Convert_SmoothPhotograph_IsNoLargerThanImageMagicksResult()
+    {
+        var result = await kernels.ConvertAsync(TestFiles.Photo("p2x-kodak23.jpg"), "grayscale=true&format=png");
+
+        Assert.InRange(result.Bytes.Length, 1, Recompress(result.Bytes));
+    }
+
     [Theory]
     [InlineData("width=301")]
     [InlineData("width=288&grayscale=true")]

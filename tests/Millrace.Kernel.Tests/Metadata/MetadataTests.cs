@@ -130,11 +130,30 @@ public sealed class MetadataTests(Kernels kernels)
         Assert.True(exif.GetValue(ExifTag.Orientation) is null or { Value: 1 }, "The EXIF orientation was not reset.");
     }
 
+    [Fact]
+    public async Task Keep_RemovesTheXmpOrientation()
+    {
+        var result = await kernels.ConvertAsync(Source, "width=40&metadata=keep");
+
+        AssertNoTrace(result.Bytes, "tiff:Orientation");
+        Assert.True(result.Bytes.AsSpan().IndexOf("dc:source"u8) > 0, "The other XMP properties are missing.");
+    }
+
+    [Fact]
+    public async Task Copyright_WithoutTheSourceResolution_Declares72Dpi()
+    {
+        var result = await kernels.ConvertAsync(Source, "width=20&metadata=copyright&format=png");
+
+        using var image = new MagickImage(result.Bytes);
+        Assert.Equal(72, image.Density.ChangeUnits(DensityUnit.PixelsPerInch).X, tolerance: 0.1);
+    }
+
     // A request for the embedded thumbnail makes libvips scale a JPEG.
     [Theory]
     [InlineData("metadata=keep", true)]
     [InlineData("metadata=keep", false)]
     [InlineData("color=keep", true)]
+    [InlineData("metadata=copyright&color=keep", true)]
     [InlineData("metadata=keep&color=keep&height=20&fit=cover&gravity=smart", true)]
     [InlineData("metadata=keep&color=keep&grayscale=true", true)]
     public async Task Keep_WritesTheSameMetadataOnBothRoutes(string options, bool hasExif)
@@ -270,6 +289,7 @@ public sealed class MetadataTests(Kernels kernels)
         image.SetProfile(new XmpProfile(System.Text.Encoding.UTF8.GetBytes(
             "<?xpacket begin='' id='W5M0MpCehiHzreSzNTczkc9d'?><x:xmpmeta xmlns:x='adobe:ns:meta/'><rdf:RDF "
             + "xmlns:rdf='http://www.w3.org/1999/02/22-rdf-syntax-ns#'><rdf:Description rdf:about='' "
+            + "xmlns:tiff='http://ns.adobe.com/tiff/1.0/' tiff:Orientation='6' "
             + $"xmlns:dc='http://purl.org/dc/elements/1.1/' dc:source='{Secret}'/></rdf:RDF></x:xmpmeta>"
             + "<?xpacket end='w'?>")));
         var iptc = new IptcProfile();

@@ -70,11 +70,12 @@ internal static class PlanarScaler
         try
         {
             if (transform.Metadata == MetadataPolicy.Copyright) picture.Notices = source.ReadNotices();
-            if (Colors.KeepsColors(transform) && !source.Profile.IsEmpty)
-                picture.Apply(image => Colors.WithProfile(image, source.Profile.ToArray()));
+            var keepsProfile = Colors.KeepsColors(transform) && !source.Profile.IsEmpty;
+            if (keepsProfile) picture.Apply(image => Colors.WithProfile(image, source.Profile.ToArray()));
             else Colors.ToSrgb(picture, source.Profile);
             Scaler.CropToBox(picture, transform, plan);
-            if (transform.Metadata == MetadataPolicy.Keep)
+            // A result with a profile also declares the resolution. The encoder removes what the policy excludes.
+            if (keepsProfile || transform.Metadata == MetadataPolicy.Keep)
                 picture.Apply(image => SourceMetadata.CopyFromJpeg(image, bytes));
             if (!Route.Choose(transform, facts).EncodesPlanes || !transform.OrFormats.IsEmpty) picture.LeavePlanes();
             return picture;

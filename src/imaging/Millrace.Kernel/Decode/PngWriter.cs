@@ -33,7 +33,9 @@ internal sealed class PngWriter : IDisposable
         var pixels = (RowBytes + 1L) * height;
         var size = pixels + (pixels / BlockBytes * 6) + notes.Bytes + (2 * BlockBytes);
         if (size > Array.MaxLength) throw ImageDecodeException.Unsupported("The image is too large to decode.");
-        var isBuffered = compression is not null && DeflateLibrary.Accepts(2 * pixels);
+        // libdeflate has no strategies. Its lowest level makes a smooth photo 10% larger than a search for runs.
+        var isBuffered = compression is { CompressionStrategy: ZLibCompressionStrategy.Default }
+            && DeflateLibrary.Accepts(2 * pixels);
         _file = new MemoryStream(isBuffered ? 0 : (int)(compression is null ? size : size / 2));
         _file.Write([0x89, .. "PNG\r\n"u8, 0x1A, (byte)'\n']);
         Span<byte> header = stackalloc byte[13];
@@ -45,8 +47,7 @@ internal sealed class PngWriter : IDisposable
         WritePalette(notes.Palette);
         _pixelsAt = Begin("IDAT"u8);
         compression ??= new() { CompressionLevel = 0 };
-        // libdeflate has no strategies, but its lowest level is as fast as a search for runs.
-        _level = Math.Max(1, compression.CompressionLevel);
+        _level = compression.CompressionLevel;
         _rows = isBuffered ? new NativeBuffer((int)pixels) : new ZLibStream(_file, compression, leaveOpen: true);
     }
 

@@ -1,6 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Decode;
@@ -10,9 +11,6 @@ internal abstract class VectorRenderer : IDisposable
 {
     // The renderers use fixed-point and single-precision coordinates, which are inexact beyond this size.
     private const int FullSideMax = 8_000_000;
-
-    // The resolution that the output declares unless the transform sets one: 72 dpi.
-    private const double PixelsPerMillimeter = 72 / 25.4;
 
     /// <summary>The size that the image declares, at the origin.</summary>
     public abstract VectorArea Bounds { get; }
@@ -42,7 +40,7 @@ internal abstract class VectorRenderer : IDisposable
         }
         using var image = Draw(window);
         return image.Copy(
-            interpretation: Enums.Interpretation.Srgb, xres: PixelsPerMillimeter, yres: PixelsPerMillimeter,
+            interpretation: Enums.Interpretation.Srgb, xres: Vips.DefaultResolution, yres: Vips.DefaultResolution,
             xoffset: 0, yoffset: 0);
     }
 

@@ -12,7 +12,9 @@ internal static class PlaneConversion
     {
         using var image = Image.NewFromMemory(
             planes.ToPixels(), planes.Width, planes.Height, planes.Planes.Count, Enums.BandFormat.Uchar);
-        return image.Copy(interpretation: planes.IsGray ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb);
+        return image.Copy(
+            interpretation: planes.IsGray ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb,
+            xres: Vips.DefaultResolution, yres: Vips.DefaultResolution);
     }
 
     /// <param name="image">An image in memory. Large images are copied in bands.</param>

@@ -24,10 +24,11 @@ internal static class SourceMetadata
     private static readonly string[] Thumbnail = ["jpeg-thumbnail-data"];
 
     // The XMP properties that contain another image, or that announce a video or a gain map after the source image.
-    private static readonly string[] MediaProperties =
+    // The orientation would make a viewer rotate the result again.
+    private static readonly string[] StaleProperties =
     [
         ":Thumbnails", ":PageInfo", "GImg:", "GImage:", "GDepth:", "Container:", "hdrgm:", ":MotionPhoto",
-        ":MicroVideo", ":HasExtendedXMP",
+        ":MicroVideo", ":HasExtendedXMP", "tiff:Orientation",
     ];
 
     public static CopyrightNotices ReadNotices(Image image) =>
@@ -92,7 +93,7 @@ internal static class SourceMetadata
             if (field is not (Iptc or Xmp or "photoshop-data")) continue;
             var block = (byte[])image.Get(field);
             PhotoshopEraser.EraseThumbnails(block);
-            XmpEraser.Erase(block, name => MediaProperties.Any(part => name.Contains(part, StringComparison.Ordinal)));
+            XmpEraser.Erase(block, name => StaleProperties.Any(part => name.Contains(part, StringComparison.Ordinal)));
             Replace(mutable, field, block);
         }
     });

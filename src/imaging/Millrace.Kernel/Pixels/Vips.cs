@@ -6,6 +6,9 @@ namespace Millrace.Kernel.Pixels;
 /// <summary>Configures libvips for the kernel: one thread, no operation cache, and an allowlist of loaders.</summary>
 internal static class Vips
 {
+    /// <summary>The resolution of an image that has none, in pixels per millimeter: 72 dpi.</summary>
+    public const double DefaultResolution = 72 / 25.4;
+
     private static readonly string[] AllowedLoaders =
     [
         "VipsForeignLoadJpeg", "VipsForeignLoadPng", "VipsForeignLoadWebp", "VipsForeignLoadHeif",
