@@ -77,6 +77,9 @@ public sealed class PlaygroundToolTests(ConsoleFixture console)
         var page = tab.Page;
 
         await page.Button("Crop").ClickAsync();
+        // Separate steps show whether the click was lost, or the preview failed or is still loading.
+        await page.Locator(".edit").WaitForAsync();
+        await Expect(page.Locator(".edit > p")).ToHaveTextAsync(Array.Empty<string>());
         await page.Locator(".mark").WaitForAsync();
         await page.Button("16:9").ClickAsync();
         await Expect(page.GetByTestId("after")).ToContainTextAsync("160 × 90");
