@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -75,6 +76,22 @@ public sealed partial class FirstStartTests
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(data["operator.secret"]));
         Assert.Equal("*\n", await File.ReadAllTextAsync(data[".gitignore"], Cancel));
         Assert.DoesNotContain(data.Files, file => file.EndsWith(".new", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Serve_WritesItsPublicUrlAfterTheOtherUrls()
+    {
+        using var data = new TemporaryDirectory();
+        using var watcher = new FileSystemWatcher(data.Path, "*.url");
+        var written = new ConcurrentQueue<string?>();
+        watcher.Renamed += (_, change) => written.Enqueue(change.Name);
+        watcher.EnableRaisingEvents = true;
+
+        await using var server = Start(data);
+        await WaitUntilReadyAsync(server);
+
+        await Wait.UntilAsync(() => written.Count == 3, "all URL files are written");
+        Assert.Equal(["management.url", "operator.url", "server.url"], written);
     }
 
     [Fact]

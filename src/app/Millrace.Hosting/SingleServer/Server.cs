@@ -145,10 +145,12 @@ internal static class Server
         app.MapEdge();
         if (management is not null) app.MapAccount(management.Services);
         app.MapMillraceTelemetry(isForClients: true);
+        // These callbacks run in reverse order, and each runs even if another fails. The public URL is written last, so
+        // that a script that waits for it finds the other files too.
+        app.Lifetime.ApplicationStarted.Register(() => folder.WritePublicUrl(RoleHost.GetListenUrls(app).First()));
+        app.Lifetime.ApplicationStarted.Register(() => DataStoreCheck.RecordBucket(folder, app.Configuration));
         app.Lifetime.ApplicationStarted.Register(
             () => folder.WriteOperatorUrl(app.Services.GetRequiredService<InternalAddresses>().All.First()));
-        app.Lifetime.ApplicationStarted.Register(() => DataStoreCheck.RecordBucket(folder, app.Configuration));
-        app.Lifetime.ApplicationStarted.Register(() => folder.WritePublicUrl(RoleHost.GetListenUrls(app).First()));
     }
 
     // Scripts parse the first line of this message, so its format must not change.
