@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Identity;
+using Millrace.Core.Membership;
 using Millrace.Identity.Following;
 using Millrace.Testing;
 
@@ -22,6 +23,8 @@ internal sealed class Follower : IAsyncDisposable
     public IRegionDirectory Regions => _host.Services.GetRequiredService<IRegionDirectory>();
 
     public ErrorLog Errors => _host.Services.GetServices<ILoggerProvider>().OfType<ErrorLog>().Single();
+
+    public ProcessAcceptance Acceptance => _host.Services.GetRequiredService<ProcessAcceptance>();
 
     public KeyLookup Lookup => _host.Services.GetRequiredService<KeyLookup>();
 
@@ -43,6 +46,7 @@ internal sealed class Follower : IAsyncDisposable
         if (time is not null) builder.Services.AddSingleton(time);
         builder.Logging.ClearProviders().Services.AddSingleton<ILoggerProvider, ErrorLog>();
         builder.Services.AddSingleton<IIdentityFeed>(feed).AddIdentity(IdentityRole.Edge, seed: 1);
+        builder.Services.AddSingleton<ProcessAcceptance>();
         var host = builder.Build();
         await host.StartAsync(TestContext.Current.CancellationToken);
         return new Follower(host, feed);

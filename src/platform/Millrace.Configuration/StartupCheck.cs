@@ -30,6 +30,7 @@ public abstract class StartupCheck<TException>(TimeSpan interval, TimeProvider t
         try
         {
             await (_wait ?? BeginAsync(cancellationToken));
+            OnResponse(isAccepted: true);
             return;
         }
         catch (TimeoutException)
@@ -60,6 +61,9 @@ public abstract class StartupCheck<TException>(TimeSpan interval, TimeProvider t
     /// <summary>Called when a store that was not ready passes the check.</summary>
     protected abstract void OnRecovered();
 
+    /// <summary>Called when the store passes the check, or fails it for a reason that is not transient.</summary>
+    protected abstract void OnResponse(bool isAccepted);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         try
@@ -69,6 +73,7 @@ public abstract class StartupCheck<TException>(TimeSpan interval, TimeProvider t
                 await Task.Delay(interval, time, stoppingToken);
                 _attempt = CheckAsync(stoppingToken);
             }
+            OnResponse(isAccepted: true);
             OnRecovered();
         }
         catch (OperationCanceledException)
@@ -93,6 +98,7 @@ public abstract class StartupCheck<TException>(TimeSpan interval, TimeProvider t
         }
         catch (TException exception)
         {
+            if (!IsTransient(exception)) OnResponse(isAccepted: false);
             OnNotReady(exception.Message);
             return false;
         }

@@ -116,6 +116,13 @@ public static class WorkerServices
         return services;
     }
 
+    /// <summary>
+    /// Registers the check that this worker and the edges can connect. Call this after <see cref="AddKernelPool"/>.
+    /// Requires <see cref="AddHttpEdgeLink"/>, <c>IRegionNotices</c> and <c>ProcessAcceptance</c>.
+    /// </summary>
+    public static IServiceCollection AddEdgeVerifier(this IServiceCollection services) =>
+        services.AddHostedService<EdgeVerifier>();
+
     private static void ExtendShutdownTimeout(HostOptions host, IOptions<KernelPoolOptions> pool)
     {
         var needed = pool.Value.DrainTimeout + CleanupTimeout;

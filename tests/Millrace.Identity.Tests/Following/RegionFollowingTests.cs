@@ -60,6 +60,26 @@ public sealed class RegionFollowingTests : IDisposable
 
         Assert.Contains("wrong-region", Assert.Single(follower.Errors.Messages), StringComparison.Ordinal);
         Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
+        Assert.Equal(["management"], follower.Acceptance.RejectedBy);
+        Assert.Null(follower.Acceptance.NotReadyReason);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Start_WithASnapshotFile_IsReadyIfManagementIsDownButNotIfItRejects(bool isRejected)
+    {
+        await RunUntilAsync(follower => follower.Cache.Table is not null);
+        _feed.Bug = new IdentityFeedException("failed") { IsCredentialRejected = isRejected };
+        var calls = _feed.ChangeCalls;
+
+        await using var restarted = await StartAsync();
+        await Wait.UntilAsync(() => _feed.ChangeCalls >= calls + 3, "the follower has retried");
+
+        Assert.NotNull(restarted.Cache.Table);
+        Assert.Equal(isRejected, restarted.Acceptance.NotReadyReason is not null);
+        _feed.Bug = null;
+        await Wait.UntilAsync(() => restarted.Acceptance.NotReadyReason is null, "management accepts the process");
     }
 
     private Task<Follower> StartAsync() => Follower.StartAsync(

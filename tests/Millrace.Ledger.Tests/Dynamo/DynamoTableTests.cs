@@ -1,11 +1,14 @@
+using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Configuration;
 using Millrace.Contracts.Usage;
+using Millrace.Core.Membership;
 using Millrace.Core.Usage;
 using Millrace.Ledger.Dynamo;
 using Millrace.Testing;
@@ -140,6 +143,32 @@ public sealed class DynamoTableTests(SharedDynalite dynalite)
 
         await Wait.UntilAsync(() => health.Unready is null, "the ledger is ready");
         await start.StopAsync(CancellationToken.None);
+    }
+
+    [Fact]
+    public async Task Start_WhenTheStoreIsDownAndThenRejectsTheCredentials_IsNotReady()
+    {
+        var status = 503;
+        await using var proxy = await DynamoProxy.OpenAsync(
+            (await dynalite.ServerAsync()).Endpoint,
+            call => Volatile.Read(ref status) is not 200 and var code ? call.FailAsync(code, "No") : call.RelayAsync());
+        var options = await dynalite.OptionsAsync() with { Endpoint = proxy.Endpoint, TriesMax = 1 };
+        using var ledger = SharedDynalite.Open(options);
+        await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+        var acceptance = new ProcessAcceptance(services.GetRequiredService<IMeterFactory>(), TimeProvider.System);
+        using var check = new DynamoStartupCheck(
+            ledger, new LedgerHealth(), Options.Create(options), TimeProvider.System,
+            NullLogger<DynamoStartupCheck>.Instance, acceptance);
+
+        await check.StartAsync(Cancel);
+        Assert.Null(acceptance.NotReadyReason);
+        Volatile.Write(ref status, 403);
+        await Wait.UntilAsync(() => acceptance.NotReadyReason is not null, "the ledger rejects the process");
+        Assert.Equal(["ledger"], acceptance.RejectedBy);
+        Volatile.Write(ref status, 200);
+
+        await Wait.UntilAsync(() => acceptance.NotReadyReason is null, "the ledger accepts the process");
+        await check.StopAsync(Cancel);
     }
 
     [Fact]

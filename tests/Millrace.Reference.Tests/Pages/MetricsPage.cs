@@ -21,6 +21,7 @@ internal static class MetricsPage
         ["millrace.ledger.duration"] = ["operation", "outcome"],
         ["millrace.metering.shipment.duration"] = ["store"],
         ["millrace.metering.unshipped.age"] = ["store"],
+        ["millrace.process.rejected"] = ["by"],
         ["millrace.queue.completed"] = ["lane"],
         ["millrace.queue.depth"] = ["lane"],
         ["millrace.queue.enqueued"] = ["lane"],
@@ -51,6 +52,9 @@ internal static class MetricsPage
         ["identity"] = """
             A key check is `live` if the key is valid, `void` if the key is revoked or expired, and `slowed` if the
             client has sent too many invalid keys. A lookup is `remembered` if the key was recently found to be unknown.
+            """,
+        ["process"] = """
+            `by` is `broker`, `edge` (on a worker), `worker` (on an edge), `management`, `store` or `ledger`.
             """,
         ["webhooks"] = """
             `end` is `later` if a retry was scheduled, `failed` if the delivery was abandoned, `unwanted` if the

@@ -150,6 +150,17 @@ public sealed class DoctorTests
         Assert.Contains(said, all, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Doctor_WithAReadyMemberThatIsNowRejected_Fails()
+    {
+        await using var edge = await FakeStatusServer.StartAsync(rejectedBy: "management");
+
+        var (code, said) = await RunAsync("--members", edge.Address);
+
+        Assert.Equal(1, code);
+        Assert.Matches("BAD  member .*management", said);
+    }
+
     [Theory]
     [InlineData(1L << 20, "POOR")]
     [InlineData(1L << 30, "ok  ")]

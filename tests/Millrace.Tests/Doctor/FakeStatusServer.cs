@@ -17,14 +17,16 @@ internal sealed class FakeStatusServer : IAsyncDisposable
     public string Address => _app.Urls.Single();
 
     public static async Task<FakeStatusServer> StartAsync(
-        long edgeRevision = 1, long managementRevision = 1, string workerStores = "same", TimeSpan ahead = default)
+        long edgeRevision = 1, long managementRevision = 1, string workerStores = "same", TimeSpan ahead = default,
+        string? rejectedBy = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         var app = builder.Build();
+        var rejection = rejectedBy is null ? "" : $"\"rejectedBy\":[\"{rejectedBy}\"],";
         var service = $$$"""
-            {"role":"edge","version":"1","workerStores":"{{{workerStores}}}",
+            { {{{rejection}}}"role":"edge","version":"1","workerStores":"{{{workerStores}}}",
              "identity":{"state":"fresh","ageSeconds":1,"revision":{{{edgeRevision}}}}}
             """;
         app.Use((context, next) =>

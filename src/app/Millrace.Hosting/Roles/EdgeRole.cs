@@ -26,6 +26,7 @@ internal static class EdgeRole
         var builder = arguments.CreateBuilder();
         UrlRules.Add(builder, arguments.Urls);
         Settings.AddLimits(builder.Services);
+        AcceptanceReadiness.Add(builder.Services);
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         Ledgers.AddToEdge(builder);
         UsageRecording.Add(builder, "edge", name);
@@ -36,7 +37,7 @@ internal static class EdgeRole
         if (!open) builder.Services.AddEdgeStatusReports();
         DurableJobs.AddToEdge(builder);
         SourceStores.Add(builder);
-        builder.Services.AddEdgeInternal();
+        builder.Services.AddEdgeInternal().AddEdgeAnnouncer();
         builder.Services.AddMillraceTelemetry(builder.Configuration, "edge");
         return builder;
     }

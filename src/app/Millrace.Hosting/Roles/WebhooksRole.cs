@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Millrace.Core.Availability;
 using Millrace.Core.Identity;
+using Millrace.Core.Membership;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Configuration;
 using Millrace.Identity;
@@ -28,6 +29,7 @@ internal static class WebhooksRole
                 "No object store is configured. The webhook sender reads jobs from it. Set the Storage section.");
         }
         ResponseCountStore.Add(builder, ServiceDefinition.Webhooks);
+        builder.Services.AddSingleton<ProcessAcceptance>();
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         if (!open) AddEndpoints(builder.Services);
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
@@ -42,8 +44,9 @@ internal static class WebhooksRole
     {
         app.MapMillraceTelemetry();
         app.MapService(ServiceDefinition.Webhooks);
-        app.MapBackgroundHealth(
-            () => GetIdentityUnreadyReason(app) ?? app.Services.GetRequiredService<SenderHealth>().Unready);
+        app.MapBackgroundHealth(() => app.Services.GetRequiredService<ProcessAcceptance>().NotReadyReason
+            ?? GetIdentityUnreadyReason(app)
+            ?? app.Services.GetRequiredService<SenderHealth>().Unready);
     }
 
     private static string? GetIdentityUnreadyReason(WebApplication app) =>

@@ -28,9 +28,10 @@ internal static class WorkerRole
     {
         var builder = arguments.CreateBuilder();
         Settings.AddLimits(builder.Services);
+        AcceptanceReadiness.Add(builder.Services);
         builder.Services.AddRabbitQueue(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddKernelPool();
-        builder.Services.AddHttpEdgeLink();
+        builder.Services.AddHttpEdgeLink().AddEdgeVerifier();
         Ledgers.Add(builder);
         if (ObjectStores.IsConfigured(builder.Configuration))
             UsageRecording.Add(builder, "worker", name);

@@ -35,11 +35,7 @@ internal sealed class MemberDiagnostics : IDisposable
                 await _client.GetStringAsync(new Uri(address, "/v1/service"), cancellationToken)).RootElement;
             var seen = $"{service.GetProperty("role")} {service.GetProperty("version")}";
             if (!ready.IsSuccessStatusCode) return Finding.Error(part, $"{seen} is not ready: {reason}");
-            if (GetWorkerStoresState(service) == "differs")
-            {
-                return Finding.Error(
-                    part, $"{seen} has workers with a different or missing object store: {StoreMismatchAdvice}");
-            }
+            if (GetError(service) is { } error) return Finding.Error(part, $"{seen} {error}");
             if (ready.Headers.Date is { } told
                 && ClockDiagnostics.Evaluate(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
             {
@@ -94,6 +90,18 @@ internal sealed class MemberDiagnostics : IDisposable
         var off = (theirs - _time.GetUtcNow()).Duration();
         return off > WarningSkew
             ? string.Create(CultureInfo.InvariantCulture, $"its clock is off by {off.TotalSeconds:0} s")
+            : null;
+    }
+
+    private static string? GetError(JsonElement service)
+    {
+        if (service.TryGetProperty("rejectedBy", out var peers))
+        {
+            return $"is now rejected by: {string.Join(", ", peers.EnumerateArray())}. It would not become ready after "
+                + "a restart. See its log, and correct its credentials";
+        }
+        return GetWorkerStoresState(service) == "differs"
+            ? $"has workers with a different or missing object store: {StoreMismatchAdvice}"
             : null;
     }
 

@@ -31,6 +31,10 @@ public sealed record ServiceInfo(
         + "worker runs an older build). Included only by an edge with durable jobs.")]
     public string? WorkerStores { get; init; }
 
+    [Description("The peers that currently reject this process: 'broker', 'edge', 'worker', 'management', 'store' or "
+        + "'ledger'. Included only if there are any.")]
+    public IReadOnlyList<string>? RejectedBy { get; init; }
+
     public static ServiceInfo Create(ServiceDefinition service, ResponseCounters responses) =>
         new(service.Role, BuildVersion, service.Scope, service.Tenancy, service.Guarantees)
         {

@@ -21,6 +21,8 @@ namespace Millrace.Core.WorkerProtocol;
 /// end.</item>
 /// <item>Strikes: after a kernel crash, <c>POST <see cref="StrikesPath"/></c> sends a <see cref="StrikeReport"/> to
 /// every edge that has a session. Returns 204 once the edge counts the strikes. Older edges return 404.</item>
+/// <item>Verification: <c>GET <see cref="EdgePath"/>{id}</c> answers an <see cref="Membership.EdgeAnnouncement"/>.
+/// Returns 204 from the edge with that ID, and 410 from any other.</item>
 /// </list>
 /// </remarks>
 public static class WorkerProtocolHttp
@@ -45,6 +47,9 @@ public static class WorkerProtocolHttp
 
     /// <summary>The path to which a worker reports the strikes of an image that has crashed a kernel.</summary>
     public const string StrikesPath = "/internal/v1/strikes";
+
+    /// <summary>The path prefix for verifying an address, followed by the edge's ID as 32 hexadecimal digits.</summary>
+    public const string EdgePath = "/internal/v1/edges/";
 
     /// <summary>
     /// The request header that carries the worker's instance ID, as 32 hexadecimal digits, in fetch, result and release

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Membership;
 
 namespace Millrace.Identity.Following;
 
@@ -12,8 +13,8 @@ namespace Millrace.Identity.Following;
 /// </summary>
 internal sealed partial class IdentityFollower(
     IIdentityFeed feed, IdentityCache known, SnapshotLoader snapshots, IdentityReader reader, FeedBackoff backoff,
-    IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time, ILogger<IdentityFollower> log)
-    : BackgroundService
+    IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time, ILogger<IdentityFollower> log,
+    ProcessAcceptance? acceptance = null) : BackgroundService
 {
     // The delay before the next comparison when the table and the digest are at different revisions.
     private static readonly TimeSpan CompareSoon = TimeSpan.FromSeconds(1);
@@ -59,6 +60,7 @@ internal sealed partial class IdentityFollower(
             if (_pendingSnapshot != SnapshotCause.Asked && IsComparisonDue())
                 await CompareDigestsAsync(table, cancellationToken);
             metrics.RecordCall(isAnswered: true);
+            acceptance?.Management.Accept();
             (_alarmedAt, _isRejectionLogged) = (default, false);
             backoff.RecordSuccess();
             return _pendingSnapshot == SnapshotCause.Asked ? GetResyncDelay() : hasMore
@@ -105,6 +107,7 @@ internal sealed partial class IdentityFollower(
     private async Task LoadSnapshotAsync(SnapshotCause cause, CancellationToken cancellationToken)
     {
         var table = await ReadAsync(cancellationToken);
+        acceptance?.Management.Accept();
         known.ReplaceTable(table, TimeSpan.Zero);
         _pendingSnapshot = null;
         backoff.RecordSnapshotAttempt();
@@ -203,6 +206,7 @@ internal sealed partial class IdentityFollower(
     private void ReportFailure(IdentityFeedException exception)
     {
         var reason = exception.Message;
+        if (exception.IsCredentialRejected) acceptance?.Management.Reject();
         // Unlike an outage, a rejection does not end without an operator, so it is logged before the data is old.
         if (exception.IsCredentialRejected && !_isRejectionLogged)
         {

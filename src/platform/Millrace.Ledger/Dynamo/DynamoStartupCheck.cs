@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Membership;
 using Millrace.Core.Usage;
 
 namespace Millrace.Ledger.Dynamo;
@@ -8,7 +9,8 @@ namespace Millrace.Ledger.Dynamo;
 /// <summary>Checks the table at startup, and reports the result in <see cref="LedgerHealth"/>.</summary>
 internal sealed partial class DynamoStartupCheck(
     DynamoLedger ledger, LedgerHealth health, IOptions<DynamoLedgerOptions> options, TimeProvider time,
-    ILogger<DynamoStartupCheck> logger) : StartupCheck<UsageLedgerException>(options.Value.ProbeInterval, time)
+    ILogger<DynamoStartupCheck> logger, ProcessAcceptance? acceptance = null)
+    : StartupCheck<UsageLedgerException>(options.Value.ProbeInterval, time)
 {
     protected override Task CheckAsync(CancellationToken cancellationToken) =>
         ledger.EnsureTableAsync(cancellationToken);
@@ -20,6 +22,12 @@ internal sealed partial class DynamoStartupCheck(
     {
         if (health.Unready != reason) LogUnready(reason);
         health.Unready = reason;
+    }
+
+    protected override void OnResponse(bool isAccepted)
+    {
+        if (isAccepted) acceptance?.Ledger.Accept();
+        else acceptance?.Ledger.Reject();
     }
 
     protected override void OnRecovered()

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Membership;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Links;
@@ -35,7 +36,8 @@ public static class RabbitServices
         services.AddSingleton(provider => new RabbitBroker(
             provider.GetRequiredService<IOptions<RabbitQueueOptions>>(),
             provider.GetRequiredService<RabbitMetrics>(), provider.GetRequiredService<TimeProvider>(),
-            new Random(seed), provider.GetRequiredService<ILogger<RabbitBroker>>()));
+            new Random(seed), provider.GetRequiredService<ILogger<RabbitBroker>>(),
+            provider.GetService<ProcessAcceptance>()?.Broker));
         services.AddSingleton(provider => new RabbitTicketQueue(
             provider.GetRequiredService<IOptions<RabbitQueueOptions>>(),
             provider.GetRequiredService<RabbitBroker>(), provider.GetRequiredService<QueueMetrics>(),
@@ -44,6 +46,7 @@ public static class RabbitServices
         services.AddSingleton<RabbitPoisonLedger>();
         services.AddSingleton<ITicketQueue>(provider => provider.GetRequiredService<RabbitTicketQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<RabbitPoisonLedger>());
+        services.AddSingleton(provider => provider.GetRequiredService<RabbitPoisonLedger>().Notices);
         services.AddHostedService<RabbitHostedService>();
         return services;
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 
 namespace Millrace.Storage.S3;
@@ -8,7 +9,8 @@ namespace Millrace.Storage.S3;
 /// <summary>Checks the bucket at startup, and reports the result in <see cref="StorageHealth"/>.</summary>
 internal sealed partial class S3StartupCheck(
     S3ObjectStore store, StorageHealth health, IOptions<S3ObjectStoreOptions> options, TimeProvider time,
-    ILogger<S3StartupCheck> logger) : StartupCheck<ObjectStoreException>(options.Value.ProbeInterval, time)
+    ILogger<S3StartupCheck> logger, ProcessAcceptance? acceptance = null)
+    : StartupCheck<ObjectStoreException>(options.Value.ProbeInterval, time)
 {
     protected override Task CheckAsync(CancellationToken cancellationToken) => store.CheckAsync(cancellationToken);
 
@@ -19,6 +21,12 @@ internal sealed partial class S3StartupCheck(
     {
         if (health.NotReadyReason != reason) LogUnready(reason);
         health.NotReadyReason = reason;
+    }
+
+    protected override void OnResponse(bool isAccepted)
+    {
+        if (isAccepted) acceptance?.Store.Accept();
+        else acceptance?.Store.Reject();
     }
 
     protected override void OnRecovered()

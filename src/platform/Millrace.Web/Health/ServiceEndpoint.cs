@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Availability;
+using Millrace.Core.Membership;
 
 namespace Millrace.Web.Health;
 
@@ -21,7 +22,11 @@ public static class ServiceEndpoint
         IServiceProvider services, ServiceDefinition definition, Func<ServiceInfo, ServiceInfo>? addStatus = null)
     {
         var counters = services.GetRequiredService<ResponseCounters>();
+        var acceptance = services.GetService<ProcessAcceptance>();
         addStatus ??= info => info;
-        return context => ApiJson.SendAsync(context, addStatus(ServiceInfo.Create(definition, counters)));
+        return context => ApiJson.SendAsync(context, addStatus(ServiceInfo.Create(definition, counters) with
+        {
+            RejectedBy = acceptance?.RejectedBy is { Count: > 0 } peers ? peers : null,
+        }));
     }
 }

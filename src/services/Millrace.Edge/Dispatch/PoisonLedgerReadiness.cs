@@ -13,6 +13,16 @@ internal sealed class PoisonLedgerReadiness(IPoisonLedger ledger, TimeProvider t
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(15);
 
     private readonly long _startedAt = time.GetTimestamp();
+    private volatile bool _wasLoaded;
 
-    public string? NotReadyReason => time.GetElapsedTime(_startedAt) < WaitMax ? ledger.LagReason : null;
+    public string? NotReadyReason
+    {
+        get
+        {
+            if (_wasLoaded || time.GetElapsedTime(_startedAt) >= WaitMax) return null;
+            var reason = ledger.LagReason;
+            if (reason is null) _wasLoaded = true;
+            return reason;
+        }
+    }
 }

@@ -28,4 +28,11 @@ public static class InternalComposition
         services.AddHostedService(provider => provider.GetRequiredService<InternalServer>());
         return services;
     }
+
+    /// <summary>
+    /// Registers the check that workers reach the advertised address. Call this after <see cref="AddEdgeInternal"/>.
+    /// Requires <see cref="Core.Membership.IRegionNotices"/> and <see cref="Core.Membership.ProcessAcceptance"/>.
+    /// </summary>
+    public static IServiceCollection AddEdgeAnnouncer(this IServiceCollection services) => services
+        .AddSingleton<EdgeAnnouncer>().AddHostedService(provider => provider.GetRequiredService<EdgeAnnouncer>());
 }

@@ -26,7 +26,7 @@ internal sealed partial class InternalServer(
     PurgeEndpoint purge, StrikeEndpoint strikes,
     EdgeAddress address, InternalAddresses addresses, IOptions<InternalOptions> options, TimeProvider time,
     ILoggerFactory logs, ILogger<InternalServer> log, UsageEndpoint? usage = null,
-    LocalOverviewEndpoints? overview = null) : IHostedService, IAsyncDisposable
+    LocalOverviewEndpoints? overview = null, EdgeAnnouncer? announcer = null) : IHostedService, IAsyncDisposable
 {
     private const string Prefix = "/internal/v1/";
 
@@ -88,6 +88,8 @@ internal sealed partial class InternalServer(
         routes.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", (RequestDelegate)source.ReleaseClaimAsync);
         routes.MapPost(WorkerProtocolHttp.ResultPath + "{id}", (RequestDelegate)result.HandleAsync);
         routes.MapPost(WorkerProtocolHttp.StrikesPath, (RequestDelegate)strikes.HandleAsync);
+        if (announcer is not null)
+            routes.MapGet(WorkerProtocolHttp.EdgePath + "{id}", (RequestDelegate)announcer.ConfirmAsync);
     }
 
     private void MapForOperators(RouteGroupBuilder routes)

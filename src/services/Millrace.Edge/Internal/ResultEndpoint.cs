@@ -16,7 +16,7 @@ internal sealed class ResultEndpoint(Dispatcher open, Fleet fleet, IOptions<Inte
 {
     public async Task HandleAsync(HttpContext context)
     {
-        context.Response.StatusCode = WorkerHeaders.GetTicketId(context) is { } id
+        context.Response.StatusCode = WorkerHeaders.GetRouteId(context) is { } id
             && WorkerHeaders.GetWorkerId(context) is { } worker
                 ? await ReceiveAsync(context, id, worker)
                 : StatusCodes.Status400BadRequest;

@@ -1,19 +1,20 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Millrace.Core.Membership;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
 
 namespace Millrace.Edge.Internal;
 
 /// <summary>Handles the fetch and release requests defined by <see cref="WorkerProtocolHttp"/>.</summary>
-internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
+internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet, ProcessAcceptance? acceptance = null)
 {
     /// <summary>
     /// Handles <c>GET /internal/v1/sources/{id}</c>, which claims a ticket and returns its source image.
     /// </summary>
     public async Task FetchAsync(HttpContext context)
     {
-        if (WorkerHeaders.GetTicketId(context) is not { } id || WorkerHeaders.GetWorkerId(context) is not { } worker
+        if (WorkerHeaders.GetRouteId(context) is not { } id || WorkerHeaders.GetWorkerId(context) is not { } worker
             || WorkerHeaders.IsHedge(context) is not { } isHedge)
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
@@ -26,7 +27,10 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
         }
         using var reply = open.Fetch(id, worker, isHedge);
         context.Response.StatusCode = GetStatusCode(reply.Status);
-        if (reply.Status == ClaimStatus.Granted) await SendAsync(context, reply);
+        if (reply.Status != ClaimStatus.Granted) return;
+        // A session alone does not verify the advertised address: it may be for a ticket of the previous process.
+        acceptance?.Worker.Accept();
+        await SendAsync(context, reply);
     }
 
     /// <summary>
@@ -35,7 +39,7 @@ internal sealed class SourceEndpoint(Dispatcher open, Fleet fleet)
     /// </summary>
     public Task ReleaseClaimAsync(HttpContext context)
     {
-        if (WorkerHeaders.GetTicketId(context) is { } id && WorkerHeaders.GetWorkerId(context) is { } worker)
+        if (WorkerHeaders.GetRouteId(context) is { } id && WorkerHeaders.GetWorkerId(context) is { } worker)
         {
             open.GaveUp(id, worker);
             context.Response.StatusCode = StatusCodes.Status204NoContent;

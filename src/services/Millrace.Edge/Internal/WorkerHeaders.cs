@@ -10,8 +10,8 @@ internal static class WorkerHeaders
 {
     private const string RouteId = "id";
 
-    /// <summary>Returns the ticket ID from the route, or null if it is invalid.</summary>
-    public static Guid? GetTicketId(HttpContext context) => Read(context.Request.RouteValues[RouteId] as string);
+    /// <summary>Returns the ID from the route, or null if it is invalid.</summary>
+    public static Guid? GetRouteId(HttpContext context) => Read(context.Request.RouteValues[RouteId] as string);
 
     /// <summary>Returns the worker's instance ID, or null if the header is missing or invalid.</summary>
     public static Guid? GetWorkerId(HttpContext context) =>

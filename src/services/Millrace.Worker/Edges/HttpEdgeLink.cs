@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Membership;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
@@ -29,14 +30,17 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly EdgeConnections _connections;
+    private readonly PeerAcceptance? _acceptance;
     private readonly Lock _lock = new();
     private long? _secretErrorLoggedAt;
 
     /// <summary>Creates the link. A session is opened when the first ticket from an edge arrives.</summary>
     public HttpEdgeLink(
         EdgeConnector connector, LocalWorker self, EdgeClocks clocks, EdgePaces paces, ImageLimits limits,
-        IOptions<EdgeLinkOptions> options, TimeProvider time, ILogger<HttpEdgeLink> logger)
+        IOptions<EdgeLinkOptions> options, TimeProvider time, ILogger<HttpEdgeLink> logger,
+        ProcessAcceptance? acceptance = null)
     {
+        _acceptance = acceptance?.Edge;
         (_connector, _self, _clocks, _paces, _limits) = (connector, self, clocks, paces, limits);
         (_options, _time, _logger) = (options.Value, time, logger);
         _connections = new EdgeConnections(_options.EdgesMax, OpenAsync);
@@ -127,6 +131,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             for (var tries = 0; tries < SessionAttemptsMax; tries++)
             {
                 var session = await WaitForSessionAsync(use.Connection.GetSessionAsync(timeout.Token));
+                _acceptance?.Accept();
                 if (await call(session, timeout.Token) is { } answer) return answer;
                 await use.Connection.DiscardSessionAsync(session);
             }
@@ -244,6 +249,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
 
     private void ReportRejectedSecret(string edge)
     {
+        _acceptance?.Reject();
         lock (_lock)
         {
             if (_secretErrorLoggedAt is { } told && _time.GetElapsedTime(told) < SecretErrorLogInterval) return;

@@ -1,5 +1,7 @@
+using System.Security.Authentication;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Retries;
+using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
 namespace Millrace.Queue.Rabbit.Links;
@@ -7,9 +9,10 @@ namespace Millrace.Queue.Rabbit.Links;
 /// <summary>
 /// Maintains the connection to one RabbitMQ node. Reconnects indefinitely, using exponential backoff with jitter.
 /// </summary>
+/// <param name="responded">Called with true when the node accepts this process, and false when it rejects it.</param>
 internal sealed partial class BrokerNode(
     NodeAddress address, RabbitQueueOptions options, RabbitMetrics metrics, TimeProvider time, Random random,
-    Func<NodeSession, CancellationToken, Task> prepare, Action changed, ILogger logger)
+    Func<NodeSession, CancellationToken, Task> prepare, Action changed, Action<bool> responded, ILogger logger)
 {
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
 
@@ -58,6 +61,7 @@ internal sealed partial class BrokerNode(
         var session = await TryConnectAsync(cancellationToken);
         if (session is null) return false;
         _session = session;
+        responded(true);
         LogUp(address.Name);
         changed();
         try
@@ -89,6 +93,7 @@ internal sealed partial class BrokerNode(
         catch (Exception exception) when (IsExpected(exception))
         {
             metrics.RecordConnect(address.Name, isUp: false);
+            if (IsRejection(exception)) responded(false);
             if (!cancellationToken.IsCancellationRequested) SetStatus(NodeAddress.DescribeFailure(exception));
             if (session is not null) await session.DisposeAsync();
             return null;
@@ -143,6 +148,16 @@ internal sealed partial class BrokerNode(
         var pace = Interlocked.Read(ref _latencyTicks);
         Interlocked.Exchange(ref _latencyTicks, pace + ((sample - pace) / LatencySmoothing));
     }
+
+    // PossibleAuthenticationFailureException is no rejection, because a node that stops during the login causes it too.
+    private static bool IsRejection(Exception? exception) => exception switch
+    {
+        null => false,
+        AuthenticationFailureException or AuthenticationException or QueueMismatchException => true,
+        OperationInterruptedException { ShutdownReason.ReplyCode: Constants.AccessRefused or Constants.NotAllowed } =>
+            true,
+        _ => IsRejection(exception.InnerException),
+    };
 
     /// <summary>Returns whether an exception indicates a node failure or a network failure.</summary>
     public static bool IsExpected(Exception exception) => exception

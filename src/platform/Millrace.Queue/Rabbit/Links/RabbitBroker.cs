@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Membership;
 
 namespace Millrace.Queue.Rabbit.Links;
 
@@ -13,6 +14,8 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     private readonly RabbitQueueOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly PeerAcceptance? _acceptance;
+    private readonly Lock _acceptanceLock = new();
     private readonly BrokerNode[] _nodes;
     private readonly RabbitTopology _topology;
     private readonly CancellationTokenSource _stop = new();
@@ -27,8 +30,9 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     /// <param name="random">Randomizes reconnect delays and the order of nodes.</param>
     public RabbitBroker(
         IOptions<RabbitQueueOptions> options, RabbitMetrics metrics, TimeProvider time, Random random,
-        ILogger<RabbitBroker> logger)
+        ILogger<RabbitBroker> logger, PeerAcceptance? acceptance = null)
     {
+        _acceptance = acceptance;
         _options = options.Value;
         _time = time;
         _logger = logger;
@@ -36,7 +40,8 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         _topology = new RabbitTopology(_options);
         _turn = random.Next();
         _nodes = [.. _options.Nodes.Select(node => new BrokerNode(
-            new NodeAddress(node, _options), _options, metrics, time, random, DeclareAsync, NotifyChanged, logger))];
+            new NodeAddress(node, _options), _options, metrics, time, random, DeclareAsync, NotifyChanged,
+            RecordResponse, logger))];
     }
 
     /// <summary>A message that lists why each node is unavailable, or null if at least one node is available.</summary>
@@ -175,6 +180,16 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         finally
         {
             _declaring.Release();
+        }
+    }
+
+    // The process can work with one node, so a rejection counts only while no node is connected.
+    private void RecordResponse(bool isAccepted)
+    {
+        lock (_acceptanceLock)
+        {
+            if (isAccepted) _acceptance?.Accept();
+            else if (Array.TrueForAll(_nodes, node => node.Session is null)) _acceptance?.Reject();
         }
     }
 

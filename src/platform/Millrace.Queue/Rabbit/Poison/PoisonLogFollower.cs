@@ -30,6 +30,8 @@ internal sealed partial class PoisonLogFollower(
     /// </summary>
     public string? LagReason => _behind;
 
+    public StreamNotices Notices { get; } = new(time);
+
     /// <summary>Completes when the stream has been read to its end for the first time.</summary>
     public Task WaitForInitialSyncAsync() => _settled.Task;
 
@@ -69,13 +71,17 @@ internal sealed partial class PoisonLogFollower(
         {
             var log = await PoisonChannel.OpenAsync(
                 connection, broker.Topology.PoisonStream, options.CallTimeout, time, logger, ended.Token);
+            log.Notices = Notices;
             await log.CatchUpAsync(replica.BeginReading(), ended.Token);
             RecordCaughtUp();
             while (true)
             {
                 var (events, more) = replica.GetPending();
                 await log.StoreAsync([.. events.Take(BatchMax)], ended.Token);
-                if (events.Count <= BatchMax) await log.WaitWhileReadingAsync(more, ended.Token);
+                var (notices, moreNotices) = Notices.GetPending();
+                await log.SendAsync(notices, ended.Token);
+                if (events.Count <= BatchMax)
+                    await log.WaitWhileReadingAsync(Task.WhenAny(more, moreNotices), ended.Token);
             }
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
