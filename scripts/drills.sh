@@ -29,7 +29,7 @@ simulate() {
 drills() {
   need_dotnet
   case "${1:-}" in
-    kernel-kill | poison | stop | docs | upgrade | upgrade-0.[2-4]) ;;
+    kernel-kill | poison | stop | docs | upgrade | upgrade-0.[2-5]) ;;
     *) region_drills "$@" ;;
   esac
   local name
@@ -40,10 +40,11 @@ drills() {
       poison) drill_tests '*FaultTests' ;;
       stop) drill_tests '*EndTests' ;;
       docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
-      upgrade) drills upgrade-0.{2,3,4} ;;
+      upgrade) drills upgrade-0.{2,3,4,5} ;;
       upgrade-0.2) upgrade_drill 0.2 c95931dc docs/region.md ;;
       upgrade-0.3) upgrade_drill 0.3 d34eade1 docs/operate/regions.md ;;
       upgrade-0.4) upgrade_drill 0.4 c3ffbf79 docs/operate/regions.md ;;
+      upgrade-0.5) upgrade_drill 0.5 0c2ef4ef docs/operate/regions.md ;;
       *) die "'$name' is a region drill and cannot be combined with single-service drills" ;;
     esac
   done

@@ -18,6 +18,7 @@ public sealed class LogCategoryTests
     [Theory]
     [InlineData("v0_2")]
     [InlineData("v0_4")]
+    [InlineData("v0_5")]
     public void ReleasedCategories_EachBelongToAClass(string release)
     {
         var released =

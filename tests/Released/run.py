@@ -30,6 +30,8 @@ import v0_3.client.suite
 import v0_3.stored.suite
 import v0_4.client.suite
 import v0_4.stored.suite
+import v0_5.client.suite
+import v0_5.stored.suite
 from harness.checks import results, run_section
 from harness.clock import find_libfaketime, restart_on_real_clock
 from harness.server import stop_all
@@ -43,6 +45,8 @@ SUITES = {
     "0.3-client": v0_3.client.suite.run,
     "0.4-stored": v0_4.stored.suite.run,
     "0.4-client": v0_4.client.suite.run,
+    "0.5-stored": v0_5.stored.suite.run,
+    "0.5-client": v0_5.client.suite.run,
 }
 
 

@@ -19,7 +19,7 @@ function listDeclarations(text: string): string[] {
   });
 }
 
-for (const release of ["v0_3", "v0_4"]) {
+for (const release of ["v0_3", "v0_4", "v0_5"]) {
   const listing = readFileSync(`../../tests/Released/${release}/api-typescript.txt`, "utf8");
   const [header = "", ...sections] = listing.split(/^# /m);
 

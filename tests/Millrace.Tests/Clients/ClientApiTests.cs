@@ -11,6 +11,7 @@ public sealed class ClientApiTests
     [Theory]
     [InlineData("v0_3")]
     [InlineData("v0_4")]
+    [InlineData("v0_5")]
     public void PublicApi_KeepsReleasedDeclarationsAndAddsNoRequiredMember(string release)
     {
         var current = new[] { typeof(MillraceClient), typeof(MillraceImageTag) }

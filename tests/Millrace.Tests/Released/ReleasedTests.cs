@@ -16,6 +16,7 @@ public sealed class ReleasedTests
     [InlineData("0.2-stored")]
     [InlineData("0.3-stored")]
     [InlineData("0.4-stored")]
+    [InlineData("0.5-stored")]
     public Task StoredData_FromEarlierRelease_IsReadUnchanged(string suite) => AssertPassesAsync(suite);
 
     [Theory]
@@ -23,6 +24,7 @@ public sealed class ReleasedTests
     [InlineData("0.2-client")]
     [InlineData("0.3-client")]
     [InlineData("0.4-client")]
+    [InlineData("0.5-client")]
     public Task Client_ForEarlierRelease_StillWorks(string suite) => AssertPassesAsync(suite);
 
     private static async Task AssertPassesAsync(string suite)

@@ -64,13 +64,21 @@ def gif(side: int, frames: int, loop: bool = True) -> bytes:
 
 
 def image_size(image: bytes) -> Size:
-    """Returns the width and height of a PNG, GIF or JPEG, or None for other content."""
+    """Returns the width and height of a PNG, GIF, WebP or JPEG, or None for other content."""
     if image[:4] == b"\x89PNG":
         width, height = struct.unpack(">II", image[16:24])
         return width, height
     if image[:3] == b"GIF":
         width, height = struct.unpack("<HH", image[6:10])
         return width, height
+    if image[8:16] == b"WEBPVP8 ":
+        width, height = struct.unpack("<HH", image[26:30])
+        return width & 0x3FFF, height & 0x3FFF
+    if image[8:16] == b"WEBPVP8L":
+        bits = int.from_bytes(image[21:25], "little")
+        return (bits & 0x3FFF) + 1, (bits >> 14 & 0x3FFF) + 1
+    if image[8:16] == b"WEBPVP8X":
+        return int.from_bytes(image[24:27], "little") + 1, int.from_bytes(image[27:30], "little") + 1
     offset = 2
     while image[:2] == b"\xff\xd8" and offset < len(image):
         marker, length = struct.unpack_from(">BH", image, offset + 1)

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import http.client
 import json
+import re
 import urllib.parse
 from typing import Any, Dict, List, Mapping, Optional, Tuple, Union
 
@@ -55,8 +56,13 @@ class Response:
 
     @property
     def size(self) -> Size:
-        """The width and height of a PNG, GIF or JPEG body."""
+        """The width and height of a PNG, GIF, WebP or JPEG body."""
         return image_size(self.body)
+
+    @property
+    def max_age(self) -> Optional[int]:
+        found = re.search(r"(?<!-)max-age=(\d+)", self.headers.get("cache-control", ""))
+        return int(found[1]) if found else None
 
     @property
     def is_hit(self) -> bool:

@@ -15,7 +15,7 @@ def compare(label: str, response: Response, expected: Any) -> None:
     """Compares a response with a recorded one."""
     found = {
         "status": response.status, "outcome": response.outcome, "size": response.size, "json": response.json,
-        "sha256": sha256(response.body),
+        "sha256": sha256(response.body), "maxAge": response.max_age,
     }
     for part, value in found.items():
         if part in expected and not check_match(f"{label}, {part}", value, expected[part]):

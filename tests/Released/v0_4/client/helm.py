@@ -1,6 +1,7 @@
 """The values of the Helm chart."""
 from __future__ import annotations
 
+import pathlib
 import re
 from typing import List, Tuple
 
@@ -8,6 +9,8 @@ from harness.checks import check_match
 from harness.files import read_text
 from v0_4 import RELEASE_DIRECTORY
 from v0_4.client.site import Site
+
+CHART = pathlib.Path(RELEASE_DIRECTORY, "../../../packaging/helm/millrace")
 
 
 def list_values(text: str) -> List[str]:
@@ -26,6 +29,10 @@ def list_values(text: str) -> List[str]:
 
 def check_helm_values(_: Site) -> None:
     """A values file that was written for this release still configures the chart."""
-    chart = read_text(RELEASE_DIRECTORY, "../../../packaging/helm/millrace/values.yaml")
-    missing = set(read_text(RELEASE_DIRECTORY, "helm-values.txt").split()) - set(list_values(chart))
+    check_values_exist(RELEASE_DIRECTORY)
+
+
+def check_values_exist(release_directory: str) -> None:
+    chart = read_text(str(CHART), "values.yaml")
+    missing = set(read_text(release_directory, "helm-values.txt").split()) - set(list_values(chart))
     check_match("the Helm values that are missing", sorted(missing), [])

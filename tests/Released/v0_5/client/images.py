@@ -1,0 +1,98 @@
+"""Image URLs and transforms."""
+from __future__ import annotations
+
+import base64
+import hashlib
+import hmac
+from typing import Any, Dict, Tuple
+
+from harness.checks import check_match
+from harness.images import Size
+from harness.signing import base64url
+from harness.web import Response
+from v0_4.client.pixels import check_image
+from v0_5.client.samples import IMAGES
+from v0_5.client.site import KEY, Site, Tenant
+
+MARK = base64url("local:///mark.png")
+# The size of the result, and its colors at some points.
+URLS: Dict[str, Tuple[Size, Dict[Tuple[int, int], str]]] = {
+    "/is/q.png?width=60": ((60, 40), {(5, 5): "red", (55, 35): "yellow"}),
+    "/is/q.png?WIDTH=20&Height=40&ranchor=right": ((20, 40), {(2, 5): "green"}),
+    "/is/q.png?width=20&height=40&rxy=0.1,0.5": ((20, 40), {(18, 5): "red"}),
+    "/is/q.png?width=60&height=60&rmode=pad&rcolor=cyan": ((60, 60), {(5, 2): "cyan", (5, 15): "red"}),
+    "/is/q.png?width=200&height=200&rmode=boxpad&bgcolor=00ffff": ((200, 200), {(30, 70): "cyan", (45, 70): "red"}),
+    "/is/q.png?width=60&height=60&rmode=max&rsampler=nearest": ((60, 40), {}),
+    "/is/q.png?width=60&height=60&rmode=stretch": ((60, 60), {(5, 2): "red"}),
+    "/is/q.png?cc=0.5,0.5,0,0&width=30&v=2": ((30, 20), {(5, 5): "yellow"}),
+    "/ix/q.png?w=60&h=60": ((60, 40), {(5, 5): "red"}),
+    "/ix/q.png?w=0.25&dpr=2": ((60, 40), {}),
+    "/ix/q.png?w=240&fit=max": ((120, 80), {}),
+    "/ix/q.png?w=20&h=40&fit=crop&crop=right": ((20, 40), {(2, 5): "green"}),
+    "/ix/q.png?w=20&ar=1:2&fit=crop&crop=focalpoint&fp-x=0.1&fp-y=0.5": ((20, 40), {(18, 5): "red"}),
+    "/ix/q.png?w=60&h=60&fit=fill&fill=solid&fill-color=00ffff": ((60, 60), {(5, 2): "cyan", (5, 15): "red"}),
+    "/ix/q.png?w=60&h=60&fit=scale": ((60, 60), {(5, 2): "red"}),
+    "/ix/q.png?rect=60,40,50,30": ((50, 30), {(5, 5): "yellow"}),
+    "/ix/q.png?orient=90": ((80, 120), {(5, 5): "blue"}),
+    "/ix/q.png?flip=h&invert=true": ((120, 80), {(115, 5): "cyan"}),
+    "/ix/q.png?mark=/mark.png&mark-align=top,left&mark-pad=0": ((120, 80), {(5, 5): "cyan", (15, 15): "red"}),
+    "/ix/bordered.png?trim=color&trim-color=ffffff&trim-pad=5": ((70, 50), {}),
+    "/cdn-cgi/image/trim=border,trim.border.keep=5,width=-,quality=auto/bordered.png": ((70, 50), {}),
+    "/unsafe/c:40:20:nowe/rot:90/plain/q.png": ((40, 20), {(35, 15): "blue"}),
+    "/unsafe/c:40:20:nowe/fl:1:0/plain/q.png": ((40, 20), {(35, 15): "green"}),
+    f"/unsafe/wm:1:ch/wmu:{MARK}/plain/q.png": ((120, 80), {(5, 5): "cyan", (15, 5): "red", (15, 15): "cyan"}),
+    "/unsafe/w:60/fq:jpeg:0/webpo:lossy:true:photo/plain/q.png": ((60, 40), {}),
+}
+
+
+def check_dialects(site: Site) -> None:
+    """The URLs of ImageSharp.Web and imgix, and new options of the other dialects."""
+    get = site.server.get
+    for path, (size, colors) in URLS.items():
+        check_image(path, get(path), size, colors)
+    for path, media_type in {
+        "/is/q.png?format=jpg&quality=50": "jpeg", "/ix/q.png?fm=pjpg&q=50": "jpeg", "/ix/q.png?auto=format": "webp",
+    }.items():
+        check_match(path, get(path, {"Accept": "image/webp"}).outcome, (200, "image/" + media_type))
+    for path in ("/is/q.png?width=9&nothing=1", "/ix/q.png?nothing=1"):
+        check_match(f"the warning of {path}", "ignored-nothing" in get(path).headers.get("millrace-warning", ""), True)
+    check_match("dl", "a.png" in get("/ix/q.png?w=9&dl=a.png").headers.get("content-disposition", ""), True)
+    sharp, imgix = "/q.png?width=30", "/q.png?w=30"
+    signed = {
+        "imagesharp": f"/signed-is{sharp}&hmac=" + hmac.new(KEY, sharp.encode(), "sha256").hexdigest(),
+        "imgix": f"/signed-ix{imgix}&s=" + hashlib.md5(KEY + imgix.encode()).hexdigest(),
+    }
+    for path, status in {
+        signed["imagesharp"]: 200, signed["imagesharp"].replace("=30", "=31", 1): 400, "/signed-is/q.png": 200,
+        signed["imgix"]: 200, signed["imgix"].replace("=30", "=31", 1): 403, "/ix/q.png?w=9&expires=1": 404,
+        "/info/unsafe/bc:1/ct:a/plain/q.png": 200,
+    }.items():
+        check_match(path, get(path).status, status)
+    for dialect, path, key in (("imagesharp", sharp, base64.b64encode(KEY)), ("imgix", imgix, KEY)):
+        done = site.program.run("url", "sign", path, "--dialect", dialect, "--key", key.decode())
+        check_match(f"url sign --dialect {dialect}", done.stdout.strip(), signed[dialect][len("/signed-is"):])
+
+
+def check_transforms(site: Site) -> None:
+    """Face crops, face positions, trim margins and fit=outside."""
+    tenant = Tenant(site, "Transforms")
+
+    def convert(query: str, name: str) -> Response:
+        return tenant.convert(query, IMAGES[name])
+
+    def faces(response: Response) -> Any:
+        return tenant.call("POST", "/v1/images:info?detect_objects=1", response.body).json["objects"]
+
+    check_match("fit=outside", convert("width=40&height=40&fit=outside", "q.png").size, (60, 40))
+    check_match("trim-margin", convert("trim=10&trim-margin=5", "bordered.png").size, (70, 50))
+    for what, response in {
+        "face-crop": convert("width=128&height=128&fit=cover&enlarge=true&face-crop=2", "people.jpg"),
+        "c_obj": site.server.get("/unsafe/rs:fill:128:128:1/c_obj:2:face/plain/people.jpg"),
+        "fit=facearea": site.server.get("/ix/people.jpg?w=128&h=128&fit=facearea&facepad=2"),
+    }.items():
+        check_match(what, (response.size, [face["width"] > 0.3 for face in faces(response)]), ((128, 128), [True]))
+    for what, response in {
+        "face-position": convert("crop=120,160&gravity=face&face-position=south", "people.jpg"),
+        "op": site.server.get("/unsafe/c:120:160/g:obj:face/op:so/plain/people.jpg"),
+    }.items():
+        check_match(what, [face["top"] + face["height"] > 0.8 for face in faces(response)], [True])

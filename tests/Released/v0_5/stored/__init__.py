@@ -1,0 +1,1 @@
+"""Verifies that a build reads the data directory and the backup that release 0.5 wrote."""
