@@ -23,6 +23,9 @@ public sealed record ImageUrl
     /// </summary>
     public required string Source { get; init; }
 
+    /// <summary>Whether the URL encrypts its source, which must then not be logged.</summary>
+    [JsonIgnore] public bool IsSourceEncrypted { get; init; }
+
     /// <summary>
     /// The canonical transform. Its format is <see cref="OutputFormat.Auto"/> if the format is negotiated through the
     /// Accept header. Call <see cref="GetTransformFor"/> to get the final transform.

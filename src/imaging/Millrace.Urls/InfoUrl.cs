@@ -16,6 +16,9 @@ public sealed record InfoUrl
     /// <inheritdoc cref="ImageUrl.Source"/>
     public required string Source { get; init; }
 
+    /// <inheritdoc cref="ImageUrl.IsSourceEncrypted"/>
+    [JsonIgnore] public bool IsSourceEncrypted { get; init; }
+
     /// <inheritdoc cref="ImageUrl.ExpiresAt"/>
     public DateTimeOffset? ExpiresAt { get; init; }
 

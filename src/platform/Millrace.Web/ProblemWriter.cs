@@ -113,6 +113,7 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
         response.Headers.CacheControl = "no-store";
         // Set these headers again, because the exception handler clears the response headers.
         response.Headers[JobHeader] = context.TraceIdentifier;
+        ClientRequestId.Echo(context);
         SecurityHeaders.Set(context);
         if (problem.ClosesConnection) response.Headers.Connection = "close";
         if (problem.Location is not null) response.Headers.Location = problem.Location;

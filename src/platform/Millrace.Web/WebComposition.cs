@@ -53,6 +53,7 @@ public static class WebComposition
         {
             context.TraceIdentifier = Guid.CreateVersion7(time.GetUtcNow()).ToString();
             context.Response.Headers[ProblemWriter.JobHeader] = context.TraceIdentifier;
+            ClientRequestId.Echo(context);
             SecurityHeaders.Set(context, context.Request.Path.StartsWithSegments(pagePath));
             return draining.HandleAsync(context, next);
         });

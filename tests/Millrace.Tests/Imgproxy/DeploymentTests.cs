@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ImageMagick;
+using Millrace.Testing;
 
 namespace Millrace.Tests.Imgproxy;
 
@@ -45,6 +46,10 @@ public sealed class DeploymentTests
         Assert.Equal("200 Gif 20x20", await ConvertAsync(CreateAnimation()));
         await AssertSvgPassesThroughAsync(server, Store);
         await AssertSourceErrorsAsync(server, Store);
+        await server.GetAsync("/public/width:20/plain/local:///missing-product.jpg");
+        await Wait.UntilAsync(
+            () => server.Process.Errors.Contains("source local:///missing-product.jpg", StringComparison.Ordinal),
+            "the missing source is logged");
         Assert.Equal(0, (await ImgproxyProcess.RunAsync(environment, "health")).ExitCode);
         await AssertOnlyImageUrlsAsync(server, photo);
 

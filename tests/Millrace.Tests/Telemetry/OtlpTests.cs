@@ -31,6 +31,7 @@ public sealed class OtlpTests
         string[] expected = ["acme", "millrace-serve", "deployment.environment"];
         Assert.All(expected, text => Assert.True(OtlpReceiver.Has(receiver.Traces, text), text));
         Assert.All(expected, text => Assert.True(OtlpReceiver.Has(receiver.Logs, text), text));
+        Assert.True(OtlpReceiver.Has(receiver.Traces, "millrace.worker"), "No span names the worker.");
         var line = receiver.Logs.Where(body => OtlpReceiver.Has([body], job));
         Assert.True(HasId(line, TraceId), "The log entry does not contain the trace ID.");
         Assert.False(

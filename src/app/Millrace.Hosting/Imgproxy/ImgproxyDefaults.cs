@@ -77,6 +77,7 @@ internal static class ImgproxyDefaults
             "The server starts even if a sandbox feature is unavailable. Set Worker__Pool__Sandbox=Required to "
             + "prevent that.");
         yield return new("Metering:Enabled", "false");
+        yield return new("Telemetry:RequestDetails", "Failures");
 
         // Only imgproxy Pro has these URLs.
         if (given.Find("LICENSE_KEY") is null) yield return new("Pictures:Info:Enabled", "false");

@@ -30,7 +30,11 @@ public sealed record ConversionOutcome(
 /// <param name="Queued">The time spent waiting for a free kernel.</param>
 /// <param name="Converted">The time spent in kernels, summed over all attempts.</param>
 /// <param name="Attempts">The number of conversion attempts, or 0 if the image never reached a kernel.</param>
-public readonly record struct ConversionTiming(TimeSpan Queued, TimeSpan Converted, int Attempts);
+public readonly record struct ConversionTiming(TimeSpan Queued, TimeSpan Converted, int Attempts)
+{
+    /// <summary>The name of the worker that spent the time, or null if it is unknown. The edge sets it.</summary>
+    public string? Worker { get; init; }
+}
 
 /// <summary>
 /// Converts one image. Invalid images and overload are reported in the outcome; only cancellation and internal errors

@@ -49,7 +49,8 @@ public static class ImageUrlReader
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
-        return new(Build(source, in draft, GetNegotiableFormats(in draft, rules), rules), null);
+        var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);
+        return new(url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) }, null);
     }
 
     /// <summary>Rewrites the options at the start of a path to use colons between their arguments.</summary>

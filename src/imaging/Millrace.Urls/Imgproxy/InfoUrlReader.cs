@@ -36,7 +36,7 @@ public static class InfoUrlReader
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } refusal) return new(null, refusal);
         if (!format.IsEmpty)
             return new(null, ImageUrlError.Create("format", format, "a source URL without an output format suffix"));
-        return new(Build(path, source, in draft), null);
+        return new(Build(path, source, in draft) with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) }, null);
     }
 
     /// <summary>Parses info options from a query string, for an image uploaded in the request body.</summary>

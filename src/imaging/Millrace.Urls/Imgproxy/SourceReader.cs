@@ -29,13 +29,15 @@ internal static class SourceReader
         source = string.IsNullOrEmpty(decoded) ? "" : ApplyRules(decoded, rules);
         if (IsAbsoluteUrl(source)) return null;
         // Return the same error for every failure of an encrypted URL. Distinct errors would create a padding oracle.
-        if (text.StartsWith(Encrypted)) return ImageUrlError.Create("enc", text, EncryptedAllowed);
+        if (IsEncrypted(text)) return ImageUrlError.Create("enc", text, EncryptedAllowed);
         if (text.StartsWith(NextPipeline)) return ImageUrlError.Create("source", text, OnePipelineAllowed);
         // Report the URL as the client wrote it, so that the server's base URL and replacements stay private.
         return source.Length == 0
             ? ImageUrlError.Create("source", text, allowed)
             : ImageUrlError.Create("source", decoded, AbsoluteUrlAllowed);
     }
+
+    public static bool IsEncrypted(ReadOnlySpan<char> text) => text.StartsWith(Encrypted);
 
     private static (string? Source, string Allowed) Decode(
         ReadOnlySpan<char> text, ImageUrlRules rules, out ReadOnlySpan<char> format)
@@ -45,7 +47,7 @@ internal static class SourceReader
             var isPlain = Split(text[Plain.Length..], '@', out format, out var plain);
             return (isPlain ? SourceDecoder.Unescape(plain) : null, PlainAllowed);
         }
-        if (text.StartsWith(Encrypted))
+        if (IsEncrypted(text))
         {
             var ciphertext = RemoveFileName(text[Encrypted.Length..], rules);
             var isEncrypted = Split(ciphertext, '.', out format, out var encrypted);

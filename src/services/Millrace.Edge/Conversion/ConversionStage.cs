@@ -60,6 +60,7 @@ internal sealed partial class ConversionStage(
         try
         {
             outcome = await converter.ConvertAsync(CreateOrder(call, upload), cancellationToken);
+            span?.SetTag(EdgeActivities.WorkerTag, outcome.Timing.Worker);
             return outcome;
         }
         catch (OperationCanceledException) when (!aborted.IsCancellationRequested)

@@ -49,6 +49,7 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
         var url = new ImageUrl
         {
             Source = info.Source,
+            IsSourceEncrypted = info.IsSourceEncrypted,
             Transform = Transform.None,
             ExpiresAt = info.ExpiresAt,
             CacheBuster = info.CacheBuster,

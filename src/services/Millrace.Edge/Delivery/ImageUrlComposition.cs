@@ -67,7 +67,8 @@ internal static class ImageUrlComposition
             app.UseCors(policy => policy.WithOrigins([.. origins]).AllowAnyHeader().AllowAnyMethod()
                 .WithExposedHeaders(
                     "ETag", "Millrace-Job", "Retry-After", "RateLimit", "Location", ConvertEndpoint.DamagedHeader,
-                    CachingHeaders.StatusHeader, "Content-Range", RegionHeader.Name, ConvertEndpoint.WarningHeader));
+                    CachingHeaders.StatusHeader, "Content-Range", RegionHeader.Name, ConvertEndpoint.WarningHeader,
+                    ClientRequestId.Header));
         }
         var handler = app.Services.GetRequiredService<ImageUrlHandler>();
         app.Use(next => context => handler.HandleAsync(context, next));

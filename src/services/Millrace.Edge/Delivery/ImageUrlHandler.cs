@@ -8,6 +8,7 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Telemetry;
 
 namespace Millrace.Edge.Delivery;
 
@@ -40,6 +41,8 @@ internal sealed class ImageUrlHandler(
         // Nothing is fetched, rate-limited or metered until the signature has been verified.
         if (parser.Parse(context.Request, target, out var problem) is not { } parsed)
             return ProblemWriter.WriteAsync(context, problem!);
+        var url = parsed.Request.Url;
+        RequestLogData.From(context).Source = url.IsSourceEncrypted ? LoggedSource.Encrypted : url.Source;
         var caller = parsed.Request.Owner.Caller;
         EdgeResponseClassifier.Include(context);
         context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
@@ -80,6 +83,7 @@ internal sealed class ImageUrlHandler(
         if (parsed.Request.Url.ErrorRedirect is { } location && problem.Kind.Code != ProblemKinds.SourceRefused.Code)
             return ImageUrlProblems.Redirect(problem, location);
         if (parsed.Request.GetFallback() is not { } fallback) return problem;
+        RequestLogData.From(context).UsesFallback = true;
         var status = options.Value.FallbackStatus == 0 ? problem.Kind.Status : options.Value.FallbackStatus;
         if (fallback.Owner.Sources.IsServer) fallback = fallback with { Status = status };
         return await ServeAsync(context, usage, new(fallback, CacheKey.Compute(fallback))) is null ? null : problem;

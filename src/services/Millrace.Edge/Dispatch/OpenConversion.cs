@@ -116,7 +116,8 @@ internal sealed class OpenConversion
         if (outcome.Image is { } image) RecordTimings(worker, image, outcome.Timing);
         if (!step.IsTaken) return false;
         if (step.Claim is { IsHedge: true }) _services.Metrics.HedgeWon();
-        return _completion.TrySetResult(outcome with { Timing = step.State.GetTiming(Now, outcome.Timing) });
+        var timing = step.State.GetTiming(Now, outcome.Timing);
+        return _completion.TrySetResult(outcome with { Timing = AddWorker(timing, worker) });
     }
 
     /// <inheritdoc cref="DispatchState.Abandoned"/>
@@ -165,7 +166,7 @@ internal sealed class OpenConversion
             if (_state.NextTick < _armedFor) ArmTimer(_state.NextTick);
         }
         if (step.Enqueue is { } copy) _ = EnqueueAsync(copy, step.State.GetRemaining(Now));
-        if (step.End is { } failure) Fail(failure, step.State.GetTiming(Now));
+        if (step.End is { } failure) Fail(failure, AddWorker(step.State.GetTiming(Now), step.State.First?.Worker));
         if (step.State.IsOver)
         {
             _onOver(this);
@@ -203,6 +204,9 @@ internal sealed class OpenConversion
             _completion.TrySetException(exception);
         }
     }
+
+    private ConversionTiming AddWorker(ConversionTiming timing, Guid? worker) =>
+        worker is { } instance ? timing with { Worker = _services.Fleet.Find(instance)?.Name } : timing;
 
     private void Fail(ConversionFailure failure, ConversionTiming timing)
     {

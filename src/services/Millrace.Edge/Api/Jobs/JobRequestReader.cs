@@ -5,6 +5,7 @@ using Millrace.Core.Jobs;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Outbound;
 
@@ -47,8 +48,9 @@ internal sealed class JobRequestReader(
         request = JobRequestParser.Read(text, head.GetPresets(context), out problem);
         problem ??= Check(context, request!.Webhook, request.Keep);
         if (problem is not null) return (null, new(null, problem));
-        var image = await sources.ReadAsync(GetCaller(context), request!, permit, deadline, context.RequestAborted);
-        return (WithRetention(context, request!), image);
+        RequestLogData.From(context).Source = request!.Source;
+        var image = await sources.ReadAsync(GetCaller(context), request, permit, deadline, context.RequestAborted);
+        return (WithRetention(context, request), image);
     }
 
     private Problem? Check(HttpContext context, string? webhook, TimeSpan? keep) =>

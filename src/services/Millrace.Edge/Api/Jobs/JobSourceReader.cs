@@ -10,6 +10,7 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats.Video;
 
@@ -37,6 +38,7 @@ internal sealed class JobSourceReader(
         HttpContext context, string source, AdmissionPermit admitted, RequestDeadline deadline,
         params IReadOnlyList<VideoStill> stills)
     {
+        RequestLogData.From(context).Source = source;
         if (OriginalPath.IsSource(source) && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } denied)
             return new(null, denied);
         var caller = AuthenticatedCaller.From(context).Caller;

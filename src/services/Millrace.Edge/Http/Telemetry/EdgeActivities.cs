@@ -6,6 +6,9 @@ namespace Millrace.Edge.Http.Telemetry;
 /// <summary>Creates the tracing spans within a request. No spans are created unless a listener is registered.</summary>
 internal static class EdgeActivities
 {
+    /// <summary>The tag with the name of the worker that converted the image.</summary>
+    public const string WorkerTag = "millrace.worker";
+
     private const int TraceLengthMax = 64;
 
     private static readonly ActivitySource Source = new(EdgeMetrics.MeterName);

@@ -12,7 +12,7 @@ namespace Millrace.Edge.Http.Telemetry;
 /// <summary>
 /// Middleware that logs one entry per request, identified by the ID in the <c>Millrace-Job</c> response header. The ID
 /// and tenant are also added to the request's trace. Query strings, keys and error details are never logged, because
-/// they contain client-supplied text.
+/// they can contain secrets.
 /// </summary>
 internal sealed partial class RequestLog(
     IOptions<TelemetryOptions> options, TimeProvider time, ILogger<RequestLog> log)
@@ -48,15 +48,29 @@ internal sealed partial class RequestLog(
     {
         var tenant = context.Features.Get<AuthenticatedCaller>()?.Caller.Tenant ?? None;
         span?.SetTag("millrace.job", context.TraceIdentifier).SetTag("millrace.tenant", tenant);
-        var reason = GetFailureReason(context);
+        var requestId = ClientRequestId.Read(context.Request);
+        span?.SetTag("millrace.request_id", requestId).SetTag(EdgeActivities.WorkerTag, facts.Timing.Worker);
+        var reason = GetFailureReason(context, facts);
         if (reason is null && !IsSampled(context.TraceIdentifier)) return;
         if (!GetLimit(reason, context.Response.StatusCode).TryAcquire(out var untold)) return;
         if (untold > 0) LogUntold(untold);
+        var (client, source) = GetDetails(context, facts, hasFailed: reason is not null);
         LogRequest(
             context.TraceIdentifier, tenant, context.Request.Method, GetRoutePattern(context),
             context.Response.StatusCode,
             reason ?? "ok", facts.BytesIn, context.Response.ContentLength ?? 0, Milliseconds(took),
-            Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted));
+            Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted),
+            facts.Timing.Worker ?? None, requestId ?? None, client, source);
+    }
+
+    private (string Client, string Source) GetDetails(HttpContext context, RequestLogData facts, bool hasFailed)
+    {
+        var selection = options.Value.RequestDetails;
+        if (selection == RequestSelection.None) return (None, None);
+        if (selection == RequestSelection.Failures && !hasFailed) return (None, None);
+        var address = context.Connection.RemoteIpAddress;
+        if (address is { IsIPv4MappedToIPv6: true }) address = address.MapToIPv4();
+        return (address?.ToString() ?? None, LoggedSource.Format(facts.Source ?? None));
     }
 
     private LogRateLimit GetLimit(string? failureReason, int status)
@@ -66,12 +80,13 @@ internal sealed partial class RequestLog(
     }
 
     /// <returns>The failure reason, or null if the request succeeded.</returns>
-    private static string? GetFailureReason(HttpContext context)
+    private static string? GetFailureReason(HttpContext context, RequestLogData facts)
     {
         var problem = context.Features.Get<Problem>();
         if (context.RequestAborted.IsCancellationRequested || problem is { IsClientDisconnected: true })
             return "unheard";
         if (problem is not null) return problem.Kind.Code;
+        if (facts.UsesFallback) return "fallback";
         return context.Response.StatusCode < StatusCodes.Status400BadRequest ? null : "refused";
     }
 
@@ -92,12 +107,15 @@ internal sealed partial class RequestLog(
         !path.StartsWithSegments("/health") && !path.StartsWithSegments(TelemetryComposition.MetricsPath)
         && !path.StartsWithSegments(ServiceDefinition.Path);
 
+    // The source is last, because it is the only field that can contain spaces and punctuation from a client.
     [LoggerMessage(3090, LogLevel.Information,
         "Request {Job} from tenant {Tenant}: {Method} {Route} {Status} {Reason}; {BytesIn} bytes in, {BytesOut} bytes "
-        + "out; {TotalMs} ms total, {QueuedMs} ms queued, {ConvertedMs} ms converting")]
+        + "out; {TotalMs} ms total, {QueuedMs} ms queued, {ConvertedMs} ms converting; worker {Worker}, request ID "
+        + "{ClientRequestId}, client {ClientAddress}, source {Source}")]
     private partial void LogRequest(
         string job, string tenant, string method, string route, int status, string reason, long bytesIn, long bytesOut,
-        double totalMs, double queuedMs, double convertedMs);
+        double totalMs, double queuedMs, double convertedMs, string worker, string clientRequestId,
+        string clientAddress, string source);
 
     [LoggerMessage(3091, LogLevel.Warning,
         "{Count} requests were not logged because the rate exceeded Telemetry:LinesPerSecondMax.")]

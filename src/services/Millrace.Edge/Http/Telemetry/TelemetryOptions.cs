@@ -27,6 +27,13 @@ public sealed record TelemetryOptions : IValidatableObject
     /// </summary>
     [Range(1, 100_000)] public int LinesPerSecondMax { get; init; } = 1_000;
 
+    /// <summary>
+    /// The requests whose log entry includes the source and the client's address: <c>None</c>, <c>Failures</c> or
+    /// <c>All</c>. The source's query and credentials are removed, but its path can also contain a secret. Default:
+    /// <c>None</c>, or <c>Failures</c> for <c>millrace imgproxy</c>.
+    /// </summary>
+    [EnumDataType(typeof(RequestSelection))] public RequestSelection RequestDetails { get; init; }
+
     public IEnumerable<ValidationResult> Validate(ValidationContext validationContext) =>
         from url in Addresses
         where !Uri.TryCreate(url, UriKind.Absolute, out var address) || address.Scheme != Uri.UriSchemeHttp
@@ -35,4 +42,12 @@ public sealed record TelemetryOptions : IValidatableObject
 
     internal IReadOnlyList<string> Addresses =>
         MetricsUrls.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+}
+
+/// <summary>Selects requests by their outcome.</summary>
+public enum RequestSelection
+{
+    None,
+    Failures,
+    All,
 }
