@@ -22,6 +22,11 @@ internal static class TenantsCommand
         DefaultValueFactory = _ => "standard",
     };
 
+    private static readonly Option<string?> Id = new("--id")
+    {
+        Description = "ID that the tenant had in a lost database, to adopt its stored originals. Default: a new ID.",
+    };
+
     private static readonly Option<string?> NewName = new("--name") { Description = "New display name." };
     private static readonly Option<string?> NewPlan = new("--plan") { Description = "Name of the plan to assign." };
 
@@ -60,7 +65,7 @@ internal static class TenantsCommand
             .List("id", "name", "state", "plan", "createdAt", "deletedAt", "regions"),
         new AdminCommand("create", "Creates a tenant.", $"tenants")
         {
-            Body = [("name", Name), ("plan", Plan), ("regions", Regions)],
+            Body = [("name", Name), ("plan", Plan), ("regions", Regions), ("id", Id)],
         }.Send(HttpMethod.Post),
         new AdminCommand("change", "Changes a tenant's name, plan, limits or allowed regions.", $"tenants/{Tenant}")
         {

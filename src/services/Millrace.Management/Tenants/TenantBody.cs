@@ -18,6 +18,9 @@ internal sealed record TenantBody
 
     [Description("Names of the regions that may serve the tenant. Omit to allow every region.")]
     public IReadOnlyList<string>? Regions { get; init; }
+
+    [Description("ID that the tenant had in a lost database, to adopt its stored originals. Omit to generate an ID.")]
+    public string? Id { get; init; }
 }
 
 /// <summary>The request body for replacing a tenant's editable properties.</summary>

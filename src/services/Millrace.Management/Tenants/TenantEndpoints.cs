@@ -25,6 +25,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         {
             ResponseType = TenantJson.Default.TenantForm,
             Status = StatusCodes.Status201Created,
+            Problems = [ProblemKinds.InvalidState],
         }, CreateAsync);
         map.Get("/{tenant}", Viewer, new("getTenant", "Get a tenant")
         {
@@ -80,7 +81,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantBody body)
     {
-        var tenant = new NewTenant(body.Name, body.Plan) { Regions = body.Regions ?? [] };
+        var tenant = new NewTenant(body.Name, body.Plan) { Regions = body.Regions ?? [], Id = body.Id };
         var outcome = await tenants.CreateAsync(call.Caller.Actor, tenant, call.RequestAborted);
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
             TenantForm.From(outcome.Value!), TenantJson.Default.TenantForm, VersionTag.Format(outcome.Value!.Revision),

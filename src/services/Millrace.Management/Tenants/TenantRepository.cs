@@ -30,7 +30,13 @@ public sealed class TenantRepository
     internal TenantRepository(ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options) =>
         (_changes, _database, _options) = (changes, database, options.Value);
 
-    /// <summary>Creates tenants with random IDs in a single transaction.</summary>
+    /// <summary>Returns whether a text has the form of a generated tenant ID.</summary>
+    public static bool IsId(string text) =>
+        text.StartsWith(TenantFilter.IdPrefix, StringComparison.Ordinal)
+        && text[TenantFilter.IdPrefix.Length..] is { Length: IdLength } random
+        && random.All(IdAlphabet.Contains);
+
+    /// <summary>Creates tenants in a single transaction.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="tenants">Between 1 and <see cref="ImportMax"/> tenants.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
@@ -39,7 +45,7 @@ public sealed class TenantRepository
         _changes.RunAsync<IReadOnlyList<TenantView>>(
             actor, change => CreateAsync(change, tenants), cancellationToken);
 
-    /// <summary>Creates a tenant with a random ID.</summary>
+    /// <summary>Creates a tenant.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public async Task<Outcome<TenantView>> CreateAsync(
         string actor, NewTenant tenant, CancellationToken cancellationToken)
@@ -165,9 +171,10 @@ public sealed class TenantRepository
             if (CheckName(tenant.Name) is { } wrong) return wrong;
             if (!plans.Contains(tenant.Plan))
                 return ManagementError.Invalid($"The plan '{tenant.Plan}' does not exist.");
+            if (await CheckIdAsync(change, tenant.Id) is { } unusable) return unusable;
             rows.Add(new TenantRow
             {
-                Id = NewId(),
+                Id = tenant.Id ?? NewId(),
                 Name = tenant.Name,
                 State = TenantState.Active,
                 Plan = tenant.Plan,
@@ -179,6 +186,17 @@ public sealed class TenantRepository
         change.AssignRevisions();
         IReadOnlyList<TenantView> made = rows.ConvertAll(ToView);
         return new Outcome<IReadOnlyList<TenantView>>(made, null);
+    }
+
+    // The ID of an erased tenant is not available either, because its billing history remains.
+    private static async Task<ManagementError?> CheckIdAsync(Change change, string? id)
+    {
+        if (id is null) return null;
+        if (!IsId(id))
+            return ManagementError.Invalid($"A tenant ID must be 't-' and {IdLength} lowercase letters or digits.");
+        return await change.Db.Tenants.AnyAsync(row => row.Id == id, change.CancellationToken)
+            ? ManagementError.Conflict($"The tenant {id} already exists or has been erased.")
+            : null;
     }
 
     private static void Add(Change change, TenantRow row)

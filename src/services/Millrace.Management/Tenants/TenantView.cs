@@ -10,6 +10,9 @@ public sealed record NewTenant(string Name, string Plan)
 {
     /// <summary>The names of the active regions that may serve the tenant. Empty means every region.</summary>
     public IReadOnlyList<string> Regions { get; init; } = [];
+
+    /// <summary>The ID that the tenant had in a lost database, or null to generate one.</summary>
+    public string? Id { get; init; }
 }
 
 /// <summary>The stored properties of a tenant.</summary>
