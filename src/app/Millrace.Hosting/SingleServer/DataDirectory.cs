@@ -128,6 +128,9 @@ internal sealed class DataDirectory : IDisposable
     public void WritePublicUrl(string address) =>
         AtomicFile.Write(Path.Combine(_path, PublicName), address, AtomicFile.Readable);
 
+    /// <summary>Records the buckets that the server has started with.</summary>
+    public void RecordBuckets(IConfiguration settings) => DataBuckets.Record(_path, settings);
+
     public void Dispose()
     {
         if (Directory.Exists(_path)) RemoveUrls();

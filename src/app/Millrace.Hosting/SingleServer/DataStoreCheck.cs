@@ -9,8 +9,7 @@ namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
 /// Keeps a server or command from using a data directory whose object store is missing or is another store. The store's
-/// ID is recorded outside <c>objects</c>, which can be a volume of its own. For a bucket, which can be down at startup,
-/// its name and prefix are recorded.
+/// ID is recorded outside <c>objects</c>, which can be a volume of its own. <see cref="DataBuckets"/> records buckets.
 /// </summary>
 internal static class DataStoreCheck
 {
@@ -18,7 +17,10 @@ internal static class DataStoreCheck
     public const string AcceptOption = "--accept-store";
 
     private const string IdName = "objects.id";
-    private const string BucketName = "objects.bucket";
+    private const string BucketAdvice = "Check the settings and the environment variables.";
+    private const string FilesAdvice =
+        "Mount its volume, check Storage:S3 if the server uses a bucket, or restore a backup.";
+
     private const int IdBytes = 16;
 
     // The errno value ENOSPC, which .NET reports in HResult.
@@ -28,22 +30,16 @@ internal static class DataStoreCheck
     /// <exception cref="IOException">The store is missing, incomplete, another store or unreadable.</exception>
     public static void Verify(string data, ConfigurationManager settings)
     {
-        UnfinishedRestore.Reject(data);
-        if (ObjectStores.UsesFiles(settings)) VerifyFiles(data);
-        else if (FindBucket(data) is { } bucket && bucket != GetBucket(settings))
-            throw CreateException($"The server has used the bucket '{bucket}', not '{GetBucket(settings)}'.");
+        VerifyStore(data, settings);
+        if (DataBuckets.FindOriginalsChange(data, settings) is { } change) throw CreateException(change, BucketAdvice);
     }
 
-    /// <summary>Returns the bucket and prefix that a directory's server uses, or null if it uses files.</summary>
-    public static string? FindBucket(string data) => AtomicFile.Read(Path.Combine(data, BucketName));
-
-    /// <summary>Records the bucket after a successful startup, so that a mistyped name is not recorded.</summary>
-    public static void RecordBucket(DataDirectory folder, IConfiguration settings)
+    /// <summary>Like <see cref="Verify"/>, for a command that may not need the bucket of originals.</summary>
+    public static void VerifyStore(string data, ConfigurationManager settings)
     {
-        var path = Path.Combine(Path.GetDirectoryName(folder.ObjectsPath)!, BucketName);
-        if (ObjectStores.UsesFiles(settings)) File.Delete(path);
-        else if (AtomicFile.Read(path) != GetBucket(settings))
-            AtomicFile.Write(path, GetBucket(settings), AtomicFile.Readable);
+        UnfinishedRestore.Reject(data);
+        if (DataBuckets.FindStoreChange(data, settings) is { } change) throw CreateException(change, BucketAdvice);
+        if (ObjectStores.UsesFiles(settings)) VerifyFiles(data);
     }
 
     /// <summary>Records the directory's store as its own. Creates the store and its ID if necessary.</summary>
@@ -66,9 +62,6 @@ internal static class DataStoreCheck
             Console.Error.WriteLine($"millrace: warning: '{path}' was not written because the disk is full.");
         }
     }
-
-    private static string GetBucket(IConfiguration settings) =>
-        $"{settings["Storage:S3:Bucket"]}/{settings["Storage:S3:Prefix"]}";
 
     private static void VerifyFiles(string data)
     {
@@ -94,7 +87,6 @@ internal static class DataStoreCheck
 
     private static Guid NewId() => new(RandomNumberGenerator.GetBytes(IdBytes));
 
-    private static IOException CreateException(string problem) => new(
-        $"--data: {problem} Mount its volume, check Storage:S3 if the server uses a bucket, or restore a backup. To "
-        + $"use the directory as it is, start 'millrace serve' once with {AcceptOption}.");
+    private static IOException CreateException(string problem, string advice = FilesAdvice) => new(
+        $"--data: {problem} {advice} To use the directory as it is, start 'millrace serve' once with {AcceptOption}.");
 }

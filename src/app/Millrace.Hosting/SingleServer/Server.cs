@@ -19,6 +19,7 @@ using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.Secrets;
 using Millrace.Management;
+using Millrace.Management.Routes;
 using Millrace.Queue.Sqlite;
 using Millrace.Webhooks;
 using Millrace.Worker;
@@ -111,6 +112,8 @@ internal static class Server
         services.AddSingleton(management.Purges).AddSingleton(management.Originals).AddAccountDescription();
         services.AddSingleton(management.Status).AddEdgeStatusReports();
         services.AddHostedService<TenantTableWaiter>();
+        services.AddHostedService(provider => ActivatorUtilities.CreateInstance<UnknownTenantsCheck>(
+            provider, management.Services.GetRequiredService<TenantNames>()));
     }
 
     private static Dictionary<string, string?> FromCommandLine(ServeArguments arguments, DataDirectory folder)
@@ -148,7 +151,7 @@ internal static class Server
         // These callbacks run in reverse order, and each runs even if another fails. The public URL is written last, so
         // that a script that waits for it finds the other files too.
         app.Lifetime.ApplicationStarted.Register(() => folder.WritePublicUrl(RoleHost.GetListenUrls(app).First()));
-        app.Lifetime.ApplicationStarted.Register(() => DataStoreCheck.RecordBucket(folder, app.Configuration));
+        app.Lifetime.ApplicationStarted.Register(() => folder.RecordBuckets(app.Configuration));
         app.Lifetime.ApplicationStarted.Register(
             () => folder.WriteOperatorUrl(app.Services.GetRequiredService<InternalAddresses>().All.First()));
     }

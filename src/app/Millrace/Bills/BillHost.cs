@@ -73,7 +73,7 @@ internal static class BillHost
             new("Ledger:Sqlite:Folder", DataDirectory.GetLedgerPath(data.FullName)),
             new(WorkFolderSetting, Path.Combine(data.FullName, "billing")),
         ]);
-        DataStoreCheck.Verify(data.FullName, settings);
+        DataStoreCheck.VerifyStore(data.FullName, settings);
 
         // A server that runs with --open has no management database. Check first to avoid creating one.
         var database = Path.Combine(data.FullName, "management", "management.db");
