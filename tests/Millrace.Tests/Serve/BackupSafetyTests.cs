@@ -1,5 +1,3 @@
-using Microsoft.Data.Sqlite;
-using Millrace.Sqlite;
 using Millrace.Testing;
 using static Millrace.Tests.Serve.DataDirectories;
 
@@ -65,7 +63,7 @@ public sealed class BackupSafetyTests : IDisposable
         foreach (var data in (string[])["data", "older"])
         {
             await _all.UploadAsync(data, "c", "d");
-            Execute(
+            _all.Execute(
                 data,
                 "DELETE FROM objects WHERE key GLOB 'originals/open/commits/*[12]';"
                 + "INSERT INTO objects VALUES (NULL, 'originals/open/collected', 1, 0, NULL, x'33')");
@@ -82,7 +80,7 @@ public sealed class BackupSafetyTests : IDisposable
         await _all.RunAsync(0, "backup", "data");
         Zero(Assert.Single(_all.Find("data", "a")));
         File.Delete(Assert.Single(_all.Find("data", "b")));
-        Execute(
+        _all.Execute(
             "data", "UPDATE objects SET bytes = zeroblob(length) WHERE key GLOB '*/contents/*' AND file IS NULL");
 
         var errors = await _all.RunAsync(1, "backup", "data");
@@ -136,7 +134,7 @@ public sealed class BackupSafetyTests : IDisposable
         await _all.UploadAsync("data", "a");
         await _all.RunAsync(0, "backup", "data");
         await _all.UploadAsync("data", "b");
-        Execute("data", "UPDATE objects SET bytes = zeroblob(length) WHERE key GLOB '*/commits/*2'");
+        _all.Execute("data", "UPDATE objects SET bytes = zeroblob(length) WHERE key GLOB '*/commits/*2'");
 
         await _all.RunAsync(2, "backup", "data");
 
@@ -167,12 +165,5 @@ public sealed class BackupSafetyTests : IDisposable
     {
         using var file = File.OpenWrite(path);
         file.Write(new byte[4096]);
-    }
-
-    private void Execute(string data, string sql)
-    {
-        using var connection = new SqliteConnection($"Data Source={_all[data]}/objects/objects.db;Pooling=False");
-        connection.Open();
-        connection.Execute(sql);
     }
 }

@@ -2,7 +2,9 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using ImageMagick;
+using Microsoft.Data.Sqlite;
 using Millrace.Engines;
+using Millrace.Sqlite;
 using Millrace.Testing;
 
 namespace Millrace.Tests.Serve;
@@ -15,6 +17,9 @@ internal sealed class DataDirectories : IDisposable
     private readonly TemporaryDirectory _folder = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    /// <summary>The variables of the servers, and of the commands that <see cref="RunInAsync"/> runs.</summary>
+    public (string Name, string Value)[] Environment { get; set; } = [];
 
     public string this[string name] => _folder[name];
 
@@ -71,6 +76,20 @@ internal sealed class DataDirectories : IDisposable
         return run.Errors;
     }
 
+    /// <summary>Runs a command on a data directory, asserts the exit code and returns all of its output.</summary>
+    public async Task<string> RunInAsync(int expected, string data, params string[] arguments)
+    {
+        var run = await MillraceProcess.RunAsync([.. arguments, "--data", this[data]], null, Environment);
+        var text = Encoding.UTF8.GetString(run.Output) + run.Errors;
+        Assert.True(run.ExitCode == expected, $"{arguments[0]} exited with {run.ExitCode}: {text}");
+        return text;
+    }
+
+    /// <summary>Runs a script that can call <c>millrace</c> and has its own mounts, and returns its output.</summary>
+    public Task<string> RunScriptAsync(string script) => Shell.RunAsync(
+        _folder.Path, $"millrace() {{ '{TestFiles.Executable}' \"$@\"; }}\n{script}", Environment.ToDictionary(),
+        "unshare", "-rm");
+
     /// <summary>Runs a shell command in the temporary directory.</summary>
     public async Task ShellAsync(string command)
     {
@@ -83,6 +102,14 @@ internal sealed class DataDirectories : IDisposable
         Directory.GetFiles(this[directory], "*", SearchOption.AllDirectories),
         file => File.ReadAllBytes(file).AsSpan().SequenceEqual(GetImage(path)));
 
+    /// <summary>Changes the database of a data directory's object store.</summary>
+    public void Execute(string data, string sql)
+    {
+        using var connection = new SqliteConnection($"Data Source={this[data]}/objects/objects.db;Pooling=False");
+        connection.Open();
+        connection.Execute(sql);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static byte[] CreatePng()
@@ -92,5 +119,6 @@ internal sealed class DataDirectories : IDisposable
     }
 
     private MillraceProcess Start(string data, string[] options) => MillraceProcess.Start(
-        ["serve", "--urls", "http://127.0.0.1:0", "--data", this[data], "--open", "--kernels", "1", .. options]);
+        ["serve", "--urls", "http://127.0.0.1:0", "--data", this[data], "--open", "--kernels", "1", .. options],
+        Environment);
 }

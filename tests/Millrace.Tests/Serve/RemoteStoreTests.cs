@@ -141,7 +141,7 @@ public sealed class RemoteStoreStartupTests
     {
         using var data = new TemporaryDirectory();
         Assert.Null(await TryStartAsync("one/"));
-        Assert.Contains("cp -a", await DataDirectories.RunAsync(2, ["backup", data["backup"], "--data", data.Path]));
+        await DataDirectories.RunAsync(0, ["backup", data["backup"], "--data", data.Path]);
 
         Assert.Contains("/one/", await TryStartAsync("two/"));
         Assert.Null(await TryStartAsync("two/", "--accept-store"));

@@ -100,7 +100,8 @@ public sealed class SharedOriginalsTests
 
         Assert.True(run.ExitCode == 0, run.Errors);
         await DataDirectories.AssertOriginalsAsync(client, "a");
-        await all.RunAsync(0, "backup", "data");
+        await all.RunAsync(2, "backup", "data");
+        Assert.Single(all.Find("backup", "a"));
     }
 
     private static async Task CreateBucketAsync(Uri endpoint)

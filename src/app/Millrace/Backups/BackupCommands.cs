@@ -2,6 +2,7 @@ using System.CommandLine;
 using Microsoft.Data.Sqlite;
 using Millrace.Hosting;
 using Millrace.Hosting.Roles;
+using Millrace.Hosting.SingleServer;
 
 namespace Millrace.Backups;
 
@@ -25,8 +26,8 @@ internal static class BackupCommands
 
     private static readonly Option<bool> Force = new(BackupWriter.ForceOption)
     {
-        Description = "Replace the backup even if it belongs to another server or store, or to a later state of this "
-            + "one. Data that only the backup has is deleted.",
+        Description = "Replace the backup even if it belongs to another server or store or to a later state of this "
+            + "one, or has images that were moved to a bucket. Data that only the backup has is deleted.",
     };
 
     private static readonly Option<bool> Quick = new("--quick")
@@ -61,6 +62,7 @@ internal static class BackupCommands
             {
                 var result = await Task.Run(() => run(parsed, backup, folder, cancel), cancel);
                 Console.Out.WriteLine(result.Summary);
+                PrintBuckets(folder);
                 RoleHost.Fail([.. result.Damage]);
                 return result.Damage.Count == 0 ? ExitCode.Done : ExitCode.Failed;
             }
@@ -72,7 +74,16 @@ internal static class BackupCommands
         }));
         return command;
     }
+
+    private static void PrintBuckets(string data)
+    {
+        const string omitted = "which the backup does not include. Back it up separately.";
+        if (DataBuckets.FindOriginals(data) is { } originals)
+            Console.Out.WriteLine($"The images are in the bucket '{originals}', {omitted}");
+        if (DataBuckets.FindStore(data) is { } store)
+            Console.Out.WriteLine($"Jobs, raw usage and invoices are in the bucket '{store}', {omitted}");
+    }
 }
 
-/// <param name="Damage">A message for each file that is damaged or missing.</param>
+/// <param name="Damage">A message for each file that is damaged or missing, or could not be removed.</param>
 internal sealed record BackupResult(string Summary, IReadOnlyList<string> Damage);

@@ -26,7 +26,7 @@ internal sealed class BackupContents(string data, string backup, Dictionary<stri
     public void Copy(string name)
     {
         using var file = OpenLive(name);
-        if (file is not null) _hashes[name] = Write(Path.Combine(backup, name), file);
+        if (file is not null) _hashes[name] = TryReuse(name, file) ?? WriteCopy(name, file);
         _attempts[name] = file is not null;
     }
 
@@ -37,6 +37,34 @@ internal sealed class BackupContents(string data, string backup, Dictionary<stri
     /// <summary>Reads the backup's copy. Returns its hash, or null if it is missing or unreadable.</summary>
     public string? HashSaved(string name) =>
         TryHash(() => TryOpen(Path.Combine(backup, name))) is { } hash ? _hashes[name] = hash : null;
+
+    // An interrupted run leaves files that the manifest does not list, and that can be incomplete or not flushed.
+    private string? TryReuse(string name, FileStream live)
+    {
+        var leftover = new FileInfo(Path.Combine(backup, name));
+        if (_hashes.ContainsKey(name) || !leftover.Exists || leftover.Length != live.Length) return null;
+        var hash = ComputeHash(live);
+        live.Position = 0;
+        using var copy = leftover.Open(FileMode.Open, FileAccess.ReadWrite);
+        if (ComputeHash(copy) != hash) return null;
+        copy.Flush(flushToDisk: true);
+        return hash;
+    }
+
+    private string WriteCopy(string name, FileStream live)
+    {
+        var path = Path.Combine(backup, name);
+        try
+        {
+            return Write(path, live);
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            // An incomplete file would keep the disk full.
+            File.Delete(path);
+            throw;
+        }
+    }
 
     private static string? TryHash(Func<FileStream?> open)
     {

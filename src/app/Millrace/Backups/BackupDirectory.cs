@@ -41,6 +41,10 @@ internal static class BackupDirectory
         return hashes;
     }
 
+    /// <summary>Returns the path in a backup of a file of the data directory, or null if it is not listed.</summary>
+    public static string? FindName(Dictionary<string, string> hashes, string dataPath) =>
+        hashes.Keys.FirstOrDefault(name => ToDataPath(name) == dataPath);
+
     public static void WriteManifest(string backup, Dictionary<string, string> hashes)
     {
         FlushDirectories(backup);

@@ -33,24 +33,22 @@ internal static class BackupLineage
     {
         try
         {
-            using var connection = DataSnapshot.Open(Path.Combine(data, DataSnapshot.Objects));
+            using var connection = BackupDatabases.OpenLive(Path.Combine(data, DataSnapshot.Objects));
             using var insert = new Statement(connection, AddStamp, "$stamp");
             insert.Run(RandomNumberGenerator.GetHexString(StampDigits, lowercase: true));
         }
-        catch (SqliteException exception) when (exception.SqliteErrorCode == SQLitePCL.raw.SQLITE_FULL)
+        catch (SqliteException exception)
+            when (exception.SqliteErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_READONLY)
         {
-            // A full disk must not prevent a backup. The previous stamp and the commits remain as evidence.
+            // A full or read-only disk must not prevent a backup. The previous stamp and the commits remain evidence.
         }
     }
 
     /// <summary>Returns something that a backup has and that the store is not known to have deleted, or null.</summary>
     /// <param name="saved">The backup's database, or null if it is missing or corrupt.</param>
     /// <param name="contents">The content files in the backup's manifest.</param>
-    public static string? FindLoss(string data, ObjectRows? saved, IEnumerable<string> contents)
+    public static string? FindLoss(ObjectRows live, ObjectRows? saved, IEnumerable<string> contents)
     {
-        var connection = DataSnapshot.Open(Path.Combine(data, DataSnapshot.Objects));
-        using var live = new ObjectRows(connection);
-        connection.Execute("BEGIN");
         if (saved is null) return contents.Except(live.ListContents()).FirstOrDefault();
 
         // Release 0.4 adds no stamps. For its backups, any later commit counts as a successor.

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Millrace.Hosting.SingleServer;
 using static Millrace.Backups.BackupDirectory;
 
 namespace Millrace.Backups;
@@ -12,8 +13,9 @@ internal static class BackupReader
         // The shared lock keeps a backup from deleting files meanwhile.
         await using var held = TryOpen(Path.Combine(backup, LockName));
         var hashes = ReadManifest(backup);
-        var database = hashes.Keys.FirstOrDefault(name => ToDataPath(name) == DataSnapshot.Objects)
-            ?? throw new InvalidDataException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
+        var database = FindName(hashes, DataSnapshot.Objects);
+        if (database is null && FindName(hashes, DataBuckets.StoreName) is null)
+            throw new InvalidDataException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
         using var target = RestoreTarget.Open(data);
         if (hashes.Keys.FirstOrDefault(name => !IsContent(name) && !IsIntact(backup, name, hashes[name])) is { } needed)
         {
@@ -22,7 +24,9 @@ internal static class BackupReader
         }
         target.Begin(hashes.Keys.Select(name => ToDataPath(name)!));
         var omitted = CopyAll(backup, data, hashes, cancellationToken);
-        var damage = await FindDamageAsync(Path.Combine(backup, database), hashes, omitted, cancellationToken);
+        var damage = database is null
+            ? []
+            : await FindDamageAsync(Path.Combine(backup, database), hashes, omitted, cancellationToken);
         target.Complete();
         var count = hashes.Count - omitted.Count;
         return new(

@@ -15,6 +15,9 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
 
     private const int PassesMax = 20;
 
+    // The errno value ENOSPC, which .NET reports in HResult.
+    private const int NoSpace = 28;
+
     // The server's write-ahead logs grow while a snapshot is open, so more files than this are copied without one.
     private const int FinalFilesMax = 1_000;
 
@@ -26,22 +29,65 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
 
     public async Task<BackupResult> RunAsync()
     {
-        await using var held = Prepare();
-        var manifest = ReadManifest(backup);
-        using var previous = OpenPrevious(manifest);
-        RequireSameServer(manifest, previous);
-        var contents = new BackupContents(data, backup, manifest);
-        var now = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd-HHmmss-fff", CultureInfo.InvariantCulture);
-        var snapshot = $"{Snapshots}/{now}";
-        var hashes = await CopyAsync(contents, snapshot);
-        var damage = await VerifyAsync(contents, previous, snapshot);
+        try
+        {
+            await using var held = Prepare();
+            var update = await WriteUpdateAsync();
+            WriteManifest(backup, update.Hashes);
+            var remaining = BackupCleanup.Run(backup, update.Hashes.Keys);
+            return new(
+                $"Backed up {update.Hashes.Count} files to '{backup}', including {update.NewCount} new image files.",
+                [.. update.Damage, .. remaining]);
+        }
+        catch (IOException exception) when (exception.HResult == NoSpace)
+        {
+            throw new IOException(
+                $"'{backup}' was not updated, because its disk is full. Free up space, and run the command again. It "
+                + "reuses the files that were copied.",
+                exception);
+        }
+    }
 
-        hashes[$"{snapshot}/{DataSnapshot.Objects}"] = ComputeHash(GetDatabasePath(snapshot));
-        damage.AddRange(AddContents(contents, snapshot, hashes));
-        WriteManifest(backup, hashes);
-        DeleteUnlisted(hashes, now);
-        return new(
-            $"Backed up {hashes.Count} files to '{backup}', including {contents.CopiedCount} new image files.", damage);
+    // The previous database is closed on return, because NFS and FUSE cannot remove the directory of an open file.
+    private async Task<Update> WriteUpdateAsync()
+    {
+        using var previous = new PreviousBackup(backup);
+        var guard = IsForced ? null : new UpdateGuard(data, backup, previous, cancellationToken);
+        if (guard is not null) await guard.CheckServerAsync();
+
+        // A snapshot that cannot be removed is reported after the update.
+        List<string> needed = [.. previous.ListNeeded(), .. ListLiveContents()];
+        _ = BackupCleanup.Run(backup, needed);
+        try
+        {
+            return await WriteSnapshotAsync(previous, guard);
+        }
+        catch
+        {
+            _ = BackupCleanup.Run(backup, needed);
+            throw;
+        }
+    }
+
+    private async Task<Update> WriteSnapshotAsync(PreviousBackup previous, UpdateGuard? guard)
+    {
+        var contents = new BackupContents(data, backup, previous.Hashes);
+        var now = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd-HHmmss-fff", CultureInfo.InvariantCulture);
+        var hashes = await CopyAsync(contents, $"{Snapshots}/{now}");
+        if (FindName(hashes, DataSnapshot.Objects) is not { } name)
+        {
+            // The store must not have disappeared since the guard saw it.
+            RequireStore();
+            if (guard is not null) await guard.CheckServerAsync();
+            return new(hashes, [], 0);
+        }
+        var database = Path.Combine(backup, name);
+        var (originals, indexes) = await new OriginalVerifier(data, contents, previous.Rows, IsQuick)
+            .RunAsync(database, cancellationToken);
+        if (guard is not null) await guard.CheckSnapshotAsync(database, indexes);
+        hashes[name] = ComputeHash(database);
+        var lost = AddContents(contents, database, hashes);
+        return new(hashes, [.. originals, .. indexes, .. lost], contents.CopiedCount);
     }
 
     private FileStream Prepare()
@@ -60,36 +106,17 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
     {
         UnfinishedRestore.Reject(data);
         if (new FileInfo(Path.Combine(data, DataSnapshot.Objects)) is { Exists: true, Length: > 0 }) return;
-        throw new IOException(DataStoreCheck.FindBucket(data) is { } bucket
-            ? $"--data: The objects are in the bucket '{bucket}', which this command cannot back up. Stop the server, "
-                + $"copy '{data}' with cp -a, and back up the bucket separately."
-            : $"--data: '{data}' has no readable object store. Use the directory of 'serve', and mount its volumes.");
+        if (!DataSnapshot.HasStore(data) && DataBuckets.FindStore(data) is not null) return;
+        throw new IOException(
+            $"--data: '{data}' has no readable object store. Use the directory of 'serve', and mount its volumes.");
     }
 
-    // A backup whose manifest was lost can still be the only copy.
-    private ObjectRows? OpenPrevious(Dictionary<string, string> manifest)
+    private List<string> ListLiveContents()
     {
-        var names = manifest.Count > 0 ? manifest.Keys : ListFiles(backup, Snapshots);
-        var name = names.Where(name => ToDataPath(name) == DataSnapshot.Objects).Max(StringComparer.Ordinal);
-        return name is null ? null : ObjectRows.TryOpenSaved(Path.Combine(backup, name));
+        if (!DataSnapshot.HasStore(data)) return [];
+        using var live = ObjectRows.OpenLive(data);
+        return live.ListContents();
     }
-
-    // A server that has lost its disk or runs on an older copy must not delete the only copy of what it lacks.
-    private void RequireSameServer(Dictionary<string, string> manifest, ObjectRows? previous)
-    {
-        if (IsForced) return;
-        var secret = manifest.FirstOrDefault(file => ToDataPath(file.Key) == DataSnapshot.Secret).Value;
-        if (secret is not null && secret != ComputeHash(Path.Combine(data, DataSnapshot.Secret)))
-            throw CreateRejection("The backup belongs to a server with another operator secret.");
-        if (BackupLineage.FindLoss(data, previous, manifest.Keys.Where(IsContent)) is not { } lost) return;
-        throw CreateRejection(previous is null
-            ? $"The backup's objects.db is damaged or missing, so nothing shows that the server has deleted '{lost}'."
-            : $"'{data}' has another object store or an older copy. For example, it lacks the backup's '{lost}'.");
-    }
-
-    private IOException CreateRejection(string reason) => new(
-        $"'{backup}' was not updated. {reason} Restore the backup, or back up to a new directory. To replace the "
-        + $"backup anyway, add {ForceOption}.");
 
     // A file that was absent before the snapshot is lost. One that disappears afterward requires a new snapshot.
     private async Task<Dictionary<string, string>> CopyAsync(BackupContents contents, string name)
@@ -97,7 +124,7 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         for (var pass = 0; pass < PassesMax; pass++)
         {
             List<string> wanted;
-            BackupLineage.Stamp(data);
+            if (DataSnapshot.HasStore(data)) BackupLineage.Stamp(data);
             using (var snapshot = new DataSnapshot(data))
             {
                 if (!snapshot.TryTake()) continue;
@@ -123,22 +150,10 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
             return ValueTask.CompletedTask;
         });
 
-    // An intact index is the only record of the originals' paths, so a damaged one does not replace it.
-    private async Task<List<string>> VerifyAsync(BackupContents contents, ObjectRows? previous, string snapshot)
-    {
-        var (originals, indexes) = await new OriginalVerifier(data, contents, previous, IsQuick)
-            .RunAsync(GetDatabasePath(snapshot), cancellationToken);
-        if (indexes.Count == 0 || IsForced || previous is null) return [.. originals, .. indexes];
-        var known = await previous.ForEachOriginalAsync(_ => { }, cancellationToken);
-        if (indexes.Except(known).FirstOrDefault() is not { } fresh) return [.. originals, .. indexes];
-        Directory.Delete(Path.Combine(backup, snapshot), recursive: true);
-        throw CreateRejection(fresh);
-    }
-
     // Returns a message for each lost file of a job or of billing. The verifier reports the live originals.
-    private List<string> AddContents(BackupContents contents, string snapshot, Dictionary<string, string> hashes)
+    private static List<string> AddContents(BackupContents contents, string database, Dictionary<string, string> hashes)
     {
-        using var rows = ObjectRows.OpenSaved(GetDatabasePath(snapshot));
+        using var rows = ObjectRows.OpenSaved(database);
         List<string> lost = [];
         foreach (var name in rows.ListContents())
         {
@@ -149,15 +164,6 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         return lost.ConvertAll(key => $"The server has lost the file of '{key}', and the backup has no copy.");
     }
 
-    private void DeleteUnlisted(Dictionary<string, string> hashes, string snapshotName)
-    {
-        foreach (var name in ListFiles(backup, Contents).Where(IsContent).Except(hashes.Keys))
-            File.Delete(Path.Combine(backup, name));
-        foreach (var older in new DirectoryInfo(Path.Combine(backup, Snapshots)).GetDirectories())
-        {
-            if (older.Name != snapshotName) older.Delete(recursive: true);
-        }
-    }
-
-    private string GetDatabasePath(string snapshot) => Path.Combine(backup, snapshot, DataSnapshot.Objects);
+    /// <summary>A snapshot whose files are complete, but which the manifest does not list yet.</summary>
+    private sealed record Update(Dictionary<string, string> Hashes, List<string> Damage, int NewCount);
 }

@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using Millrace.Hosting.SingleServer;
 using Millrace.Sqlite;
 
 namespace Millrace.Backups;
@@ -10,35 +11,45 @@ namespace Millrace.Backups;
 internal sealed class DataSnapshot(string data) : IDisposable
 {
     public const string Objects = "objects/objects.db";
+    public const string Management = "management/management.db";
     public const string Secret = "operator.secret";
-
-    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
     // The busiest database comes first, so that no lock is held during the longest wait.
     private static readonly string[] DatabaseNames =
-        [Objects, "queue/queue.db", "queue/poison.db", "ledger/ledger.db", "management/management.db"];
+        [Objects, "queue/queue.db", "queue/poison.db", "ledger/ledger.db", Management];
 
     private static readonly string[] FileNames =
-        ["millrace.json", Secret, "first.key", "management/management.seal"];
+    [
+        "millrace.json", Secret, "first.key", "management/management.seal", DataBuckets.StoreName,
+        DataBuckets.OriginalsName,
+    ];
 
     private readonly Dictionary<string, SqliteConnection> _databases = [];
     private readonly Dictionary<string, byte[]> _files = [];
 
-    /// <summary>Takes the snapshot. Returns false if a usage journal was added or deleted meanwhile.</summary>
+    /// <summary>Returns whether a data directory has a local store. A server with a bucket needs none.</summary>
+    public static bool HasStore(string data) => File.Exists(Path.Combine(data, Objects));
+
+    /// <summary>Takes the snapshot. Returns false if something that cannot be locked has changed meanwhile.</summary>
     public bool TryTake()
     {
         List<SqliteConnection> locks = [];
+        Dictionary<string, DateTime> unlocked = [];
         try
         {
             foreach (var name in DatabaseNames.Where(name => File.Exists(Path.Combine(data, name))))
             {
-                locks.Add(Open(Path.Combine(data, name)));
-                locks[^1].Execute("BEGIN IMMEDIATE");
-                _databases[name] = Open(Path.Combine(data, name));
+                locks.Add(BackupDatabases.OpenLive(Path.Combine(data, name)));
+
+                // A server can write through another mount of a read-only directory.
+                if (BackupDatabases.IsReadOnly(locks[^1])) unlocked[name] = GetLastWrite(name);
+                else locks[^1].Execute("BEGIN IMMEDIATE");
+                _databases[name] = BackupDatabases.OpenLive(Path.Combine(data, name));
                 _databases[name].Execute("BEGIN; SELECT count(*) FROM sqlite_master");
             }
             var names = ListFiles();
-            return names.TrueForAll(TryRead) && names.SequenceEqual(ListFiles());
+            return names.TrueForAll(TryRead) && names.SequenceEqual(ListFiles())
+                && unlocked.All(database => database.Value == GetLastWrite(database.Key));
         }
         finally
         {
@@ -49,7 +60,8 @@ internal sealed class DataSnapshot(string data) : IDisposable
     /// <summary>Returns the object store's files, as paths in a backup.</summary>
     public List<string> ListContents()
     {
-        using var query = new Statement(_databases[Objects], "SELECT file FROM objects WHERE file IS NOT NULL");
+        if (!_databases.TryGetValue(Objects, out var objects)) return [];
+        using var query = new Statement(objects, "SELECT file FROM objects WHERE file IS NOT NULL");
         return query.Query(row => row.GetString(0)).ConvertAll(BackupDirectory.GetContentName);
     }
 
@@ -71,15 +83,11 @@ internal sealed class DataSnapshot(string data) : IDisposable
         foreach (var connection in _databases.Values) connection.Dispose();
     }
 
-    /// <summary>Opens an existing database that a server may be using.</summary>
-    public static SqliteConnection Open(string path) =>
-        SqliteConnections.Open(path, SqliteOpenMode.ReadWrite, LockTimeout);
-
     private static string Copy(SqliteConnection source, string path)
     {
         // SQLite would create a file that other users can read.
         _ = BackupDirectory.Write(path, Stream.Null);
-        using (var copy = Open(path))
+        using (var copy = BackupDatabases.OpenDraft(path))
         {
             source.BackupDatabase(copy);
             if (copy.QueryInt64("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'") > 0)
@@ -87,6 +95,9 @@ internal sealed class DataSnapshot(string data) : IDisposable
         }
         return BackupDirectory.ComputeHash(path);
     }
+
+    private DateTime GetLastWrite(string database) =>
+        File.GetLastWriteTimeUtc(BackupDatabases.GetLogPath(Path.Combine(data, database)));
 
     // Journals keep growing. In descending order, a journal is read after its successor and after the progress files,
     // so it has every record that they depend on.

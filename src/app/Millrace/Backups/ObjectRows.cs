@@ -13,19 +13,25 @@ internal sealed class ObjectRows(SqliteConnection connection) : IObjectStore, ID
 {
     private readonly Lock _lock = new();
 
-    /// <summary>Opens a database in a backup, without changing it or creating files beside it.</summary>
-    public static ObjectRows OpenSaved(string path) => new(SqliteConnections.Open(
-        $"file:{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}?immutable=1", SqliteOpenMode.ReadOnly,
-        TimeSpan.Zero));
+    /// <summary>Opens the store of a data directory. All queries see the same state.</summary>
+    public static ObjectRows OpenLive(string data)
+    {
+        var connection = BackupDatabases.OpenLive(Path.Combine(data, DataSnapshot.Objects));
+        connection.Execute("BEGIN");
+        return new(connection);
+    }
 
-    /// <summary>Opens a database in a backup. Returns null if it is missing or corrupt.</summary>
-    public static ObjectRows? TryOpenSaved(string path)
+    /// <summary>Opens a database in a backup, without changing it or creating files beside it.</summary>
+    public static ObjectRows OpenSaved(string path) => new(BackupDatabases.OpenSaved(path));
+
+    /// <summary>Opens a database in a backup. Returns null if it is missing, is corrupt or lacks a table.</summary>
+    public static ObjectRows? TryOpenSaved(string path, string table = "objects")
     {
         ObjectRows? rows = null;
         try
         {
             rows = OpenSaved(path);
-            if (rows.HasTable("objects") && rows.Select("PRAGMA quick_check") is ["ok"]) return rows;
+            if (rows.HasTable(table) && rows.Select("PRAGMA quick_check") is ["ok"]) return rows;
         }
         catch (SqliteException)
         {

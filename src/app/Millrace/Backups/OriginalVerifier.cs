@@ -61,13 +61,13 @@ internal sealed class OriginalVerifier(string data, BackupContents contents, Obj
     // The server has continued to run since the snapshot.
     private bool WasDeleted(string key)
     {
-        using var live = new ObjectRows(DataSnapshot.Open(Path.Combine(data, DataSnapshot.Objects)));
+        using var live = ObjectRows.OpenLive(data);
         return live.Find(key) is null;
     }
 
     private void WriteEarlierRows(string path)
     {
-        using var connection = DataSnapshot.Open(path);
+        using var connection = BackupDatabases.OpenDraft(path);
         using var replace = new Statement(
             connection,
             "INSERT OR REPLACE INTO objects (key, length, modified, file, bytes) "

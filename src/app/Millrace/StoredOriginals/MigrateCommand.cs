@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Millrace.Backups;
 using Millrace.Connections;
 using Millrace.Convert;
 using Millrace.Core.Originals;
@@ -52,21 +53,33 @@ internal static class MigrateCommand
         var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
             .ToListAsync(cancel);
         var counts = await PrintCountsAsync(owners, cancel);
-        return parsed.GetValue(DryRun)
-            ? ExitCode.Done
-            : await MigrateAsync(owners, counts, hidden.Target, parsed.GetValue(Concurrency), cancel);
+        if (parsed.GetValue(DryRun)) return ExitCode.Done;
+        await CopyKeepsAsync(owners, counts, hidden.Target, cancel);
+
+        // From now on, a server that starts without the bucket would lack originals.
+        if (parsed.GetValue(Data) is { } data && counts.Sum() > 0) DataBuckets.Record(data.FullName, app.Configuration);
+        return await MigrateAsync(owners, (int)counts.Sum(), hidden.Target, parsed.GetValue(Concurrency), cancel);
     }
 
-    private static async Task<int> MigrateAsync(
+    private static async Task CopyKeepsAsync(
         List<(OriginalLibrary Library, string Tenant)> owners, List<long> counts, OriginalLibrary target,
-        int concurrency, CancellationToken cancel)
+        CancellationToken cancel)
     {
         // Once a tenant has been moved, its old period must not replace one that it has chosen since.
         foreach (var ((library, tenant), _) in owners.Zip(counts).Where(each => each.Second > 0))
             await new OriginalTransfer(library, target).CopyKeepAsync(tenant, cancel);
-        var result = await MoveAsync(owners, target, (int)counts.Sum(), concurrency, cancel);
+    }
+
+    private static async Task<int> MigrateAsync(
+        List<(OriginalLibrary Library, string Tenant)> owners, int total, OriginalLibrary target, int concurrency,
+        CancellationToken cancel)
+    {
+        var sources = owners.Select(owner => owner.Library.Store).Distinct().ToList();
+        foreach (var source in sources) await MigrationMark.BeginAsync(source, cancel);
+        var result = await MoveAsync(owners, target, total, concurrency, cancel);
         foreach (var (library, tenant) in owners.TakeWhile(_ => !cancel.IsCancellationRequested))
             await library.ReleaseGarbageAsync(tenant);
+        foreach (var source in sources) await MigrationMark.EndAsync(source);
         return result;
     }
 
