@@ -287,6 +287,7 @@ def require_rabbit_settings(runtime: Runtime) -> None:
     require(timeouts.strip() == "{5,true}", f"net_ticktime or consumer_timeout is wrong: {timeouts}")
     queues = json.loads(runtime.execute(
         "rabbit-2", "rabbitmqctl", "list_queues", "name", "effective_policy_definition", "members", "--formatter=json"))
+    queues = [queue for queue in queues if not queue["name"].startswith("millrace.v1.members.")]
     dead = next(queue for queue in queues if queue["name"] == "millrace.v1.dead")
     require(["delivery-limit", -1] in dead["effective_policy_definition"], f"The policy is missing: {dead}")
     require(all(len(queue["members"]) == 3 for queue in queues), f"A queue does not have three replicas: {queues}")

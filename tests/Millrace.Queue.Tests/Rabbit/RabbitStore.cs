@@ -97,7 +97,7 @@ internal sealed class RabbitStore : IAsyncDisposable
             ["Queue:Rabbit:UserFile"] = Options.UserFile,
             ["Queue:Rabbit:PasswordFile"] = Options.PasswordFile,
             ["Queue:Rabbit:QueuePrefix"] = Options.QueuePrefix,
-            ["Queue:Rabbit:Cells"] = "1",
+            ["Queue:Rabbit:Cells"] = FormattableString.Invariant($"{Options.Cells}"),
         };
         foreach (var (index, node) in Options.Nodes.Index()) settings[$"Queue:Rabbit:Nodes:{index}"] = node.ToString();
         return settings;

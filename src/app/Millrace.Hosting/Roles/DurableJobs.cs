@@ -3,6 +3,7 @@ using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
+using Millrace.Queue.Rabbit.Members;
 using Millrace.Worker;
 
 namespace Millrace.Hosting.Roles;
@@ -13,11 +14,10 @@ internal static class DurableJobs
     /// <summary>Adds job support to an edge, including the check that its workers use the same object store.</summary>
     public static void AddToEdge(WebApplicationBuilder builder)
     {
-        if (!ObjectStores.Add(builder)) return;
+        if (!TryAddStore(builder, Member.Edge)) return;
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
-        AddStoreIdentity(builder.Services);
         builder.Services.AddWorkerStores();
     }
 
@@ -26,13 +26,18 @@ internal static class DurableJobs
     /// </summary>
     public static void AddToWorker(WebApplicationBuilder builder)
     {
-        if (!ObjectStores.Add(builder))
-        {
-            builder.Services.AddSingleton(StoreIdentity.CreateNone());
-            return;
-        }
-        builder.Services.AddWorkerJobs();
-        AddStoreIdentity(builder.Services);
+        if (TryAddStore(builder, Member.Worker)) builder.Services.AddWorkerJobs();
+    }
+
+    /// <summary>Adds a role's object store, and the check that the rest of the region uses the same one.</summary>
+    /// <returns>False if no store is configured.</returns>
+    public static bool TryAddStore(WebApplicationBuilder builder, string role)
+    {
+        var hasStore = ObjectStores.Add(builder);
+        if (hasStore) AddStoreIdentity(builder.Services);
+        else builder.Services.AddSingleton(StoreIdentity.CreateNone());
+        Membership.Add(builder, role);
+        return hasStore;
     }
 
     /// <summary>Gives the store an ID, by which workers and billing recognize it under any URL.</summary>

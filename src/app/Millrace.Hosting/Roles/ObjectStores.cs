@@ -10,6 +10,7 @@ internal static class ObjectStores
 {
     private const string KindSetting = "Storage:Kind";
     private const string BucketSetting = "Storage:S3:Bucket";
+    private const string EndpointSetting = "Storage:S3:Endpoint";
     private const string FolderSetting = "Storage:Files:Folder";
 
     /// <summary>
@@ -42,6 +43,21 @@ internal static class ObjectStores
 
     /// <summary>Determines whether the configured object store is in a directory.</summary>
     public static bool UsesFiles(IConfiguration settings) => GetKind(settings) == "files";
+
+    /// <summary>Returns the settings that determine which store is used. Other processes may log them.</summary>
+    public static Dictionary<string, string> DescribeLocation(IConfiguration settings)
+    {
+        var kind = GetKind(settings);
+        string[] names = kind == "s3" ? [BucketSetting, "Storage:S3:Prefix", "Storage:S3:Region"] : [FolderSetting];
+        var location = names.ToDictionary(name => name, name => settings[name] ?? "");
+        location[KindSetting] = kind;
+        if (kind == "s3" && Uri.TryCreate(settings[EndpointSetting], UriKind.Absolute, out var endpoint))
+        {
+            location[EndpointSetting] = endpoint.GetComponents(
+                UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
+        }
+        return location;
+    }
 
     // Only S3 needs a readiness check. If the file store is unusable, the process does not start.
     private static void AddReadiness(IServiceCollection services) =>

@@ -4,13 +4,13 @@ namespace Millrace.Hosting.Roles;
 
 /// <summary>
 /// Reads the ID of the object store as soon as the store is reachable, and rechecks it periodically. The ID is used to
-/// verify that edges and workers use the same store.
+/// verify that all processes of a region use the same store.
 /// </summary>
 internal sealed class StoreIdentityRefresher(IObjectStore store, StoreIdentity identity, TimeProvider time)
     : BackgroundService
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

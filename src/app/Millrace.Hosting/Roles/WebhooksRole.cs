@@ -7,6 +7,7 @@ using Millrace.Hosting.Configuration;
 using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Queue.Rabbit;
+using Millrace.Queue.Rabbit.Members;
 using Millrace.Web.Health;
 using Millrace.Webhooks;
 
@@ -22,7 +23,7 @@ internal static class WebhooksRole
     private static WebApplicationBuilder Compose(RoleArguments arguments, bool open)
     {
         var builder = arguments.CreateBuilder();
-        if (!ObjectStores.Add(builder))
+        if (!DurableJobs.TryAddStore(builder, Member.Sender))
         {
             throw Settings.CreateMissingException(
                 builder.Configuration,
@@ -46,6 +47,7 @@ internal static class WebhooksRole
         app.MapService(ServiceDefinition.Webhooks);
         app.MapBackgroundHealth(() => app.Services.GetRequiredService<ProcessAcceptance>().NotReadyReason
             ?? GetIdentityUnreadyReason(app)
+            ?? app.Services.GetRequiredService<RegionMembership>().StoreMismatch
             ?? app.Services.GetRequiredService<SenderHealth>().Unready);
     }
 

@@ -22,11 +22,15 @@ public sealed class StoreIdentity
     private const int ProbeDigits = 32;
     private const int LengthMax = 64;
     private volatile string _text;
+    private volatile string? _latest;
 
     private StoreIdentity(string text) => _text = text;
 
-    /// <summary>The current ID.</summary>
+    /// <summary>The ID that was read first.</summary>
     public string Text => _text;
+
+    /// <summary>The ID that was read last. It differs if another process has replaced a deleted ID object.</summary>
+    public string Latest => _latest ?? _text;
 
     /// <summary>
     /// Creates the identity for a process that has a store. Call <see cref="ReadAsync"/> to load the ID.
@@ -37,9 +41,9 @@ public sealed class StoreIdentity
     public static StoreIdentity CreateNone() => new(None);
 
     /// <summary>
-    /// Reads the store's ID, and writes the ID object if it is missing. Once loaded, the ID does not change. Call this
-    /// periodically: a bucket lifecycle rule may delete the ID object, and processes that start afterwards would
-    /// otherwise conclude that they use a different store.
+    /// Reads the store's ID, and writes the ID object if it is missing. Once loaded, <see cref="Text"/> does not
+    /// change. Call this periodically: a bucket lifecycle rule may delete the ID object, and processes that start
+    /// afterwards would otherwise conclude that they use a different store.
     /// </summary>
     /// <param name="fresh">The ID to assign if the store has none and no ID has been loaded before.</param>
     /// <exception cref="ObjectStoreException">The store cannot be read or written.</exception>
@@ -47,13 +51,14 @@ public sealed class StoreIdentity
     {
         if (await FindAsync(store, cancellationToken) is not { } found)
         {
-            var text = Encoding.ASCII.GetBytes(_text == Unread ? fresh.ToString("N") : _text);
+            var text = Encoding.ASCII.GetBytes(Latest == Unread ? fresh.ToString("N") : Latest);
             await store.PutAsync(Key, new MemoryStream(text), text.Length, PutMode.Create, cancellationToken);
 
             // Another process may have created the object first.
             found = await FindAsync(store, cancellationToken) ?? Unread;
         }
         if (_text == Unread) _text = found;
+        if (found != Unread) _latest = found;
     }
 
     /// <summary>

@@ -15,6 +15,9 @@ public interface ITicketQueue
     /// Cancels the wait. There is no other timeout, so the call waits for as long as the queue has no leader. A
     /// cancelled ticket may still be stored, so consumers must tolerate duplicates if the caller retries.
     /// </param>
+    /// <exception cref="Objects.ObjectStoreException">
+    /// The ticket is durable, and this process does not use the region's object store. The ticket was not stored.
+    /// </exception>
     Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken);
 
     /// <summary>

@@ -8,6 +8,7 @@ using Millrace.Core.Membership;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Links;
+using Millrace.Queue.Rabbit.Members;
 
 namespace Millrace.Queue.Rabbit;
 
@@ -42,7 +43,7 @@ public static class RabbitServices
             provider.GetRequiredService<IOptions<RabbitQueueOptions>>(),
             provider.GetRequiredService<RabbitBroker>(), provider.GetRequiredService<QueueMetrics>(),
             provider.GetRequiredService<TimeProvider>(), new Random(seed),
-            provider.GetRequiredService<ILoggerFactory>()));
+            provider.GetRequiredService<ILoggerFactory>(), provider.GetService<RegionMembership>()));
         services.AddSingleton<RabbitPoisonLedger>();
         services.AddSingleton<ITicketQueue>(provider => provider.GetRequiredService<RabbitTicketQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<RabbitPoisonLedger>());
@@ -50,6 +51,15 @@ public static class RabbitServices
         services.AddHostedService<RabbitHostedService>();
         return services;
     }
+
+    /// <summary>
+    /// Registers <see cref="RegionMembership"/>, which the queue then enforces. Requires <see cref="AddRabbitQueue"/>
+    /// and a <see cref="Core.Objects.StoreIdentity"/>.
+    /// </summary>
+    /// <param name="self">This process, without its number of cells and the ID of its store.</param>
+    public static IServiceCollection AddRegionMembership(this IServiceCollection services, Member self) => services
+        .AddSingleton(provider => ActivatorUtilities.CreateInstance<RegionMembership>(provider, self))
+        .AddHostedService<MemberExchange>();
 
     // Injecting the queue and the ledger creates them at startup, so that polling and reading begin before the first
     // ticket arrives.

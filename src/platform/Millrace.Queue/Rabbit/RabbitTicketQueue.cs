@@ -6,6 +6,7 @@ using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Health;
 using Millrace.Queue.Rabbit.Leases;
 using Millrace.Queue.Rabbit.Links;
+using Millrace.Queue.Rabbit.Members;
 
 namespace Millrace.Queue.Rabbit;
 
@@ -24,6 +25,7 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
     private readonly RabbitPublisher _publisher;
     private readonly TicketReader _reader;
     private readonly TicketReturner _returner;
+    private readonly MembershipGate _gate;
     private readonly CellMonitor[] _cells;
     private readonly OpenSubscriptions _open = new();
     private readonly CancellationTokenSource _stop = new();
@@ -34,9 +36,10 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
     /// <param name="broker">The broker client. It is started separately and must outlive this queue.</param>
     /// <param name="metrics">The queue metrics, which must not be shared with another queue.</param>
     /// <param name="random">Selects the node at which this worker starts.</param>
+    /// <param name="membership">Decides whether this process may use the durable lanes. Null allows them.</param>
     public RabbitTicketQueue(
         IOptions<RabbitQueueOptions> options, RabbitBroker broker, QueueMetrics metrics, TimeProvider time,
-        Random random, ILoggerFactory logs)
+        Random random, ILoggerFactory logs, RegionMembership? membership = null)
     {
         _options = options.Value;
         _broker = broker;
@@ -46,6 +49,7 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
         _publisher = new RabbitPublisher(broker, _options, time);
         _reader = new TicketReader(broker, _publisher, _options, new TicketTrace(logs), time, _logger);
         _returner = new TicketReturner(broker, _publisher, _options, time);
+        _gate = new MembershipGate(membership, time);
         _offset = random.Next(1 << 16);
         _cells = [.. Enumerable.Range(0, _options.Cells).Select(cell => new CellMonitor(cell, broker, _options, time))];
         metrics.Observe(() => Health);
@@ -57,6 +61,7 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(ticket.Cell, _options.Cells);
+        await _gate.WaitToEnqueueAsync(ticket.Lane, cancellationToken);
         var lane = _cells[ticket.Cell].GetLaneMonitor(ticket.Lane);
         var publication = new Publication(
             _broker.Topology.GetQueueName(ticket.Cell, ticket.Lane),
@@ -79,7 +84,8 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfZero(lanes.Count, nameof(lanes));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         var stream = new LeaseStream(
-            _broker, _options, lanes, credit, _reader, _returner, _open, _cells, _metrics, _offset, _time, _logger);
+            _broker, _options, lanes, credit, _reader, _returner, _open, _cells, _gate, _metrics, _offset, _time,
+            _logger);
         await foreach (var lease in stream.RunAsync(ended.Token))
         {
             var ticket = lease.Ticket;

@@ -29,6 +29,8 @@ internal sealed partial class LaneConsumer(
     private readonly LaneMonitor _monitor = cell.GetLaneMonitor(lane);
     private long _lastDelivery;
 
+    public Lane Lane => lane;
+
     // If the queue leader hangs, basic.consume can block for longer than the election of a new leader takes.
     private TimeSpan SubscribeTimeout => options.ConfirmTimeout * 2;
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Health;
 using Millrace.Queue.Rabbit.Links;
+using Millrace.Queue.Rabbit.Members;
 
 namespace Millrace.Queue.Rabbit.Leases;
 
@@ -17,6 +18,7 @@ internal sealed class LeaseStream
     private readonly TicketReader _reader;
     private readonly TicketReturner _returner;
     private readonly IReadOnlyList<CellMonitor> _cells;
+    private readonly MembershipGate _gate;
     private readonly QueueMetrics _metrics;
     private readonly TimeProvider _time;
     private readonly LeaseDispatcher _dispatcher;
@@ -25,7 +27,7 @@ internal sealed class LeaseStream
     public LeaseStream(
         RabbitBroker broker, RabbitQueueOptions options, IReadOnlyList<Lane> lanes, LeaseCredit credit,
         TicketReader reader, TicketReturner returner, OpenSubscriptions open, IReadOnlyList<CellMonitor> cells,
-        QueueMetrics metrics, int offset, TimeProvider time, ILogger logger)
+        MembershipGate gate, QueueMetrics metrics, int offset, TimeProvider time, ILogger logger)
     {
         _lanes = lanes;
         _credit = credit;
@@ -33,6 +35,7 @@ internal sealed class LeaseStream
         _reader = reader;
         _returner = returner;
         _cells = cells;
+        _gate = gate;
         _time = time;
         _metrics = metrics;
         _dispatcher = new LeaseDispatcher(options.Cells, _reservesSlot, credit, time);
@@ -74,7 +77,7 @@ internal sealed class LeaseStream
         Lane[] balanced = [.. _lanes.Where(LeaseDispatcher.IsBalanced)];
         await Task.WhenAll(
         [
-            .. _consumers.Select(consumer => consumer.RunAsync(cancellationToken)),
+            .. _consumers.Select(consumer => _gate.ConsumeAsync(consumer.Lane, consumer.RunAsync, cancellationToken)),
             .. _cells.Select(cell => _returner.RunAsync(cell, balanced, _dispatcher, cancellationToken)),
         ]);
         foreach (var unleased in _dispatcher.Remove(_ => true)) await unleased.RequeueUnleasedAsync();

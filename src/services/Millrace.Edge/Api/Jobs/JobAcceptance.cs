@@ -178,7 +178,7 @@ internal sealed partial class JobAcceptance(
         {
             return await queue.EnqueueAsync(ticket, cancellationToken);
         }
-        catch (Exception exception) when (IsExpected(exception))
+        catch (Exception exception) when (IsExpected(exception) && exception is not ObjectStoreException)
         {
             throw new QueueFailedException(exception);
         }

@@ -1,0 +1,30 @@
+using Millrace.Edge.Http.Health;
+using Millrace.Queue.Rabbit;
+using Millrace.Queue.Rabbit.Members;
+
+namespace Millrace.Hosting.Roles;
+
+/// <summary>Makes a role compare its object store and its number of cells with those of the region.</summary>
+internal static class Membership
+{
+    /// <summary>Adds the comparison. Requires the RabbitMQ queue and a <c>StoreIdentity</c>.</summary>
+    /// <param name="role">One of the roles that <see cref="Member"/> defines.</param>
+    public static void Add(WebApplicationBuilder builder, string role)
+    {
+        var instance = Guid.CreateVersion7(TimeProvider.System.GetUtcNow());
+        builder.Services.AddRegionMembership(
+            new Member(instance, role, Environment.MachineName, ObjectStores.DescribeLocation(builder.Configuration)));
+
+        // A process without any store is meant for conversions only.
+        if (ObjectStores.IsConfigured(builder.Configuration))
+            builder.Services.AddSingleton<IReadinessCheck, MemberReadiness>();
+    }
+
+    private sealed class MemberReadiness(RegionMembership membership) : IReadinessCheck
+    {
+        public string? NotReadyReason => membership.StoreMismatch;
+
+        // A mismatch that appears later is caused by other processes, and must not remove a working edge.
+        public bool IsShared => membership.HasBelonged;
+    }
+}

@@ -1,0 +1,46 @@
+using static System.FormattableString;
+
+namespace Millrace.Queue.Rabbit.Members;
+
+/// <summary>Compares the settings of a process with those of its region.</summary>
+internal static class MemberComparison
+{
+    /// <summary>Returns an edge that uses the region's object store, or null if no edge has announced one.</summary>
+    /// <remarks>
+    /// If the edges disagree, a store that also has a worker wins, and then the one that has been in use for longest.
+    /// The number of processes does not count, so a rollout with a wrong setting cannot outvote the region.
+    /// </remarks>
+    public static Member? FindReferenceEdge(IReadOnlyCollection<Member> members)
+    {
+        var byStore = members.ToLookup(member => member.Store);
+        return members.Where(member => member is { Role: Member.Edge, Store: not null })
+            .OrderByDescending(edge => byStore[edge.Store].Any(member => member.Role == Member.Worker))
+            .ThenBy(edge => byStore[edge.Store].Min(member => member.StoreUsedSince))
+            .ThenBy(edge => edge.Store, StringComparer.Ordinal)
+            .ThenBy(edge => edge.Host, StringComparer.Ordinal)
+            .FirstOrDefault();
+    }
+
+    /// <summary>Names the settings that make a process use another store than an edge.</summary>
+    public static string DescribeStoreMismatch(Member self, Member edge)
+    {
+        var differences = (
+            from name in self.StorageSettings.Keys.Union(edge.StorageSettings.Keys).Order(StringComparer.Ordinal)
+            let here = self.StorageSettings.GetValueOrDefault(name, "")
+            let there = edge.StorageSettings.GetValueOrDefault(name, "")
+            where here != there
+            select $"{name} is '{here}' here, but '{there}' on the edge {edge.Host}.").ToList();
+        var advice = differences.Count > 0
+            ? string.Join(" ", differences) + " Use the same Storage settings in all roles."
+            : $"The edge {edge.Host} has the same Storage settings, but they lead to another store. Check the "
+                + "credentials, DNS and mounts.";
+        return "This process does not use the region's object store, so it takes no jobs or webhooks. " + advice;
+    }
+
+    /// <summary>Names a process that has another number of cells. Returns null if there is none.</summary>
+    public static string? DescribeCellsMismatch(Member self, IEnumerable<Member> members) =>
+        members.Where(member => member.Cells != self.Cells).MinBy(member => member.Instance) is { } other
+            ? Invariant($"Queue:Rabbit:Cells is {self.Cells} here, but {other.Cells} in 'millrace {other.Role}' on ")
+                + $"{other.Host}. Work can wait in cells that no process reads. Use the same value in all roles."
+            : null;
+}

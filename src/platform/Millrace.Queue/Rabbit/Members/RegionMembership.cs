@@ -1,0 +1,174 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Objects;
+
+namespace Millrace.Queue.Rabbit.Members;
+
+/// <summary>
+/// Decides from the announcements of the region's processes whether this one has the region's object store and number
+/// of cells. An unknown store is no mismatch, because release 0.5 announces nothing. Thread-safe.
+/// </summary>
+public sealed partial class RegionMembership
+{
+    /// <summary>How long a process that has reached the broker waits for the others before it takes jobs.</summary>
+    internal static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly StoreIdentity _store;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly MemberTable _table;
+    private Member _self;
+    private long? _connectedAt;
+    private long? _announcedAt;
+    private bool _hasComparedStore;
+    private bool _hasComparedCells;
+    private bool _isConfirmed;
+    private volatile bool _hasBelonged;
+    private volatile string? _storeMismatch;
+    private volatile string? _cellsMismatch;
+
+    /// <param name="self">This process, without its number of cells and the ID of its store.</param>
+    public RegionMembership(
+        Member self, StoreIdentity store, IOptions<RabbitQueueOptions> options, IMeterFactory meters, TimeProvider time,
+        ILogger<RegionMembership> logger)
+    {
+        _self = self with { Cells = options.Value.Cells };
+        _store = store;
+        _time = time;
+        _logger = logger;
+        _table = new MemberTable(time);
+        var meter = meters.Create("Millrace.Queue");
+        meter.CreateObservableGauge(
+            "millrace.store.mismatch", () => Measure(_hasComparedStore, _storeMismatch), "{state}",
+            "1 while this process has another object store than the region's edges. Absent until both are known.");
+        meter.CreateObservableGauge(
+            "millrace.queue.cells.mismatch", () => Measure(_hasComparedCells, _cellsMismatch), "{state}",
+            "1 while another process of the region has a different number of queue cells.");
+    }
+
+    /// <summary>The settings in which this process's store differs from the region's, or null.</summary>
+    public string? StoreMismatch => _storeMismatch;
+
+    /// <summary>The process whose number of cells differs from this one's, or null.</summary>
+    public string? CellsMismatch => _cellsMismatch;
+
+    /// <summary>Whether this process has had the region's store at any time since the others could answer.</summary>
+    public bool HasBelonged => _hasBelonged;
+
+    /// <summary>Whether this process may consume and enqueue the tickets of jobs and webhooks.</summary>
+    internal bool TakesJobs
+    {
+        get
+        {
+            lock (_lock) return HasStore && _storeMismatch is null && (_isConfirmed || HasWaitedForAnswers);
+        }
+    }
+
+    internal Guid Instance => _self.Instance;
+
+    /// <summary>The time between two announcements.</summary>
+    internal TimeSpan Interval
+    {
+        get
+        {
+            lock (_lock) return _table.Interval;
+        }
+    }
+
+    private bool HasStore => _store.Latest != StoreIdentity.None;
+
+    private bool HasWaitedForAnswers => _connectedAt is { } at && _time.GetElapsedTime(at) >= AnswerTimeout;
+
+    /// <summary>Records that the broker is reachable, and makes an announcement due.</summary>
+    internal void MarkConnected()
+    {
+        lock (_lock)
+        {
+            _connectedAt ??= _time.GetTimestamp();
+            _announcedAt = null;
+        }
+    }
+
+    /// <summary>Returns the announcement to send now, or null if none is due.</summary>
+    internal Member? TakeAnnouncement()
+    {
+        lock (_lock)
+        {
+            RefreshStore();
+            if (_announcedAt is { } at && _time.GetElapsedTime(at) < _table.Interval) return null;
+            _announcedAt = _time.GetTimestamp();
+            return _self;
+        }
+    }
+
+    /// <summary>Processes an announcement, which may be this process's own.</summary>
+    internal void Receive(Member member)
+    {
+        lock (_lock)
+        {
+            RefreshStore();
+            var isNew = _table.Add(member) && member.Instance != _self.Instance;
+            if (isNew && (member.Role == Member.Edge || _self.Role == Member.Edge)) _announcedAt = null;
+
+            // Inheriting the time lets a store keep its seniority while its processes restart one by one.
+            if (member.Store == _self.Store && member.StoreUsedSince < _self.StoreUsedSince)
+                _self = _self with { StoreUsedSince = member.StoreUsedSince };
+            var others = _table.Members.Where(other => other.Instance != _self.Instance).ToList();
+            CompareStore(others);
+            CompareCells(others);
+        }
+    }
+
+    private void RefreshStore()
+    {
+        var id = _store.Latest;
+        if (id is StoreIdentity.None or StoreIdentity.Unread || id == _self.Store) return;
+        _self = _self with { Store = id, StoreUsedSince = _time.GetUtcNow() };
+        _announcedAt = null;
+    }
+
+    // The last result remains while no edge is running.
+    private void CompareStore(List<Member> others)
+    {
+        if (HasStore && _self.Store is null) return;
+        if (MemberComparison.FindReferenceEdge([_self, .. others]) is not { } edge) return;
+        var isSame = edge.Store == _self.Store;
+        _isConfirmed = isSame && others.Exists(other => other.Store == _self.Store);
+        if (isSame && HasWaitedForAnswers) _hasBelonged = true;
+        SetStoreMismatch(isSame ? null : MemberComparison.DescribeStoreMismatch(_self, edge));
+    }
+
+    private void SetStoreMismatch(string? mismatch)
+    {
+        var before = _storeMismatch;
+        _storeMismatch = mismatch;
+        _hasComparedStore = true;
+        if (mismatch == before) return;
+        if (mismatch is null) LogSameStore();
+        else LogOtherStore(mismatch);
+    }
+
+    private void CompareCells(List<Member> others)
+    {
+        var mismatch = MemberComparison.DescribeCellsMismatch(_self, others);
+        if (mismatch is not null && _cellsMismatch is null) LogOtherCells(mismatch);
+        _cellsMismatch = mismatch;
+        _hasComparedCells = true;
+    }
+
+    private static IEnumerable<Measurement<int>> Measure(bool isKnown, string? mismatch)
+    {
+        if (isKnown) yield return new(mismatch is null ? 0 : 1);
+    }
+
+    [LoggerMessage(4140, LogLevel.Error, "{Reason}")]
+    private partial void LogOtherStore(string reason);
+
+    [LoggerMessage(4141, LogLevel.Information, "This process now uses the region's object store")]
+    private partial void LogSameStore();
+
+    [LoggerMessage(4142, LogLevel.Warning, "{Reason}")]
+    private partial void LogOtherCells(string reason);
+}

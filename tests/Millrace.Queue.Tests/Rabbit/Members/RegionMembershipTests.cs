@@ -1,0 +1,182 @@
+using System.Diagnostics.Metrics;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
+using Millrace.Core.Objects;
+using Millrace.Queue.Rabbit;
+using Millrace.Queue.Rabbit.Members;
+using Millrace.Testing;
+
+namespace Millrace.Queue.Tests.Rabbit.Members;
+
+public sealed class RegionMembershipTests : IDisposable
+{
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+    private readonly FakeTimeProvider _time = new();
+    private readonly List<RegionMembership> _running = [];
+    private readonly Dictionary<string, MemoryObjectStore> _buckets = [];
+
+    [Theory]
+    [InlineData(Member.Worker)]
+    [InlineData(Member.Sender)]
+    [InlineData(Member.Edge)]
+    public async Task StoreMismatch_OfNewProcessesWithAnotherBucket_NamesSettingAndSparesRegion(string role)
+    {
+        RegionMembership[] region = [await StartAsync(Member.Edge), await StartAsync(Member.Worker)];
+        Run(seconds: 5);
+
+        RegionMembership[] rollout =
+            [await StartAsync(role, "typo"), await StartAsync(role, "typo"), await StartAsync(Member.Worker, "typo")];
+        Run(seconds: 5);
+
+        Assert.All(region, member => Assert.True(member is { TakesJobs: true, HasBelonged: true }));
+        Assert.All(rollout, member => Assert.True(member is { TakesJobs: false, HasBelonged: false }));
+        Assert.Contains("Storage:S3:Bucket is 'typo' here, but 'images'", rollout[0].StoreMismatch);
+        Assert.DoesNotContain("Storage:Kind", rollout[0].StoreMismatch);
+    }
+
+    [Fact]
+    public async Task StoreMismatch_WhenWrongEdgeStartedFirst_FollowsTheWorkers()
+    {
+        var wrong = await StartAsync(Member.Edge, "typo");
+        Run(seconds: 1);
+        var (edge, worker) = (await StartAsync(Member.Edge), await StartAsync(Member.Worker));
+        Run(seconds: 5);
+
+        Assert.Equal((false, true, true), (wrong.TakesJobs, edge.TakesJobs, worker.TakesJobs));
+    }
+
+    [Fact]
+    public async Task StoreMismatch_WhenWrongEdgeOutlivesAllOthers_Remains()
+    {
+        var old = await StartAsync(Member.Edge);
+        Run(seconds: 5);
+        var wrong = await StartAsync(Member.Edge, "typo");
+        Run(seconds: 5);
+        var replacement = await StartAsync(Member.Edge);
+        Run(seconds: 5);
+
+        _running.Remove(old);
+        Run(seconds: 60);
+
+        Assert.Equal((false, true), (wrong.TakesJobs, replacement.TakesJobs));
+    }
+
+    [Fact]
+    public async Task StoreMismatch_AfterBrokerOutage_Remains()
+    {
+        await StartAsync(Member.Edge);
+        Run(seconds: 5);
+        var wrong = await StartAsync(Member.Edge, "typo");
+        Run(seconds: 5);
+
+        _time.Advance(TimeSpan.FromHours(1));
+        wrong.Receive(wrong.TakeAnnouncement()!);
+
+        Assert.False(wrong.TakesJobs);
+    }
+
+    [Fact]
+    public async Task TakesJobs_WhenNoEdgeAnnouncesAStore_IsTrueAfterTimeout()
+    {
+        var worker = await StartAsync(Member.Worker);
+        await StartAsync(Member.Worker, "typo");
+        Start(Member.Edge, "typo", StoreIdentity.CreateUnread());
+        Run(seconds: 1);
+        Assert.False(worker.TakesJobs);
+
+        Run(seconds: 5);
+
+        Assert.True(worker.TakesJobs);
+    }
+
+    [Fact]
+    public async Task TakesJobs_WithUnreadStoreOrWithoutStore_IsTrueOnlyForUnread()
+    {
+        await StartAsync(Member.Edge);
+        var unread = Start(Member.Worker, "images", StoreIdentity.CreateUnread());
+        var none = Start(Member.Worker, "", StoreIdentity.CreateNone());
+        Run(seconds: 5);
+
+        Assert.Equal((true, false), (unread.TakesJobs, none.TakesJobs));
+    }
+
+    [Fact]
+    public async Task StoreMismatch_WhenDeletedIdWasReplaced_EndsWithNextRead()
+    {
+        var identity = await ReadIdentityAsync("images");
+        Start(Member.Edge, "images", identity);
+        await _buckets["images"].DeleteAsync(StoreIdentity.Key, CancellationToken.None);
+        var worker = await StartAsync(Member.Worker);
+        Run(seconds: 5);
+        Assert.False(worker.TakesJobs);
+
+        await identity.ReadAsync(_buckets["images"], NewId(), CancellationToken.None);
+        Run(seconds: 5);
+
+        Assert.True(worker.TakesJobs);
+    }
+
+    [Fact]
+    public async Task CellsMismatch_WhileSenderHasOldValue_IsReportedByAll()
+    {
+        var edge = Start(Member.Edge, "images", await ReadIdentityAsync("images"), cells: 11);
+        var sender = await StartAsync(Member.Sender);
+        Run(seconds: 5);
+        Assert.Contains("11 here, but 4 in 'millrace webhooks'", edge.CellsMismatch);
+        Assert.Contains("4 here, but 11 in 'millrace edge'", sender.CellsMismatch);
+
+        _running.Remove(sender);
+        Start(Member.Sender, "images", await ReadIdentityAsync("images"), cells: 11);
+        Run(seconds: 30);
+
+        Assert.All(_running, member => Assert.Null(member.CellsMismatch));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("null")]
+    [InlineData("{}")]
+    [InlineData("""{"instance":"0af76519-16cd-43dd-8448-eb211c80319c","role":"","host":"","storageSettings":null}""")]
+    public void Parse_WithInvalidAnnouncement_ReturnsNull(string json) =>
+        Assert.Null(Member.Parse(Encoding.UTF8.GetBytes(json)));
+
+    public void Dispose() => _services.Dispose();
+
+    private async Task<RegionMembership> StartAsync(string role, string bucket = "images") =>
+        Start(role, bucket, await ReadIdentityAsync(bucket));
+
+    private async Task<StoreIdentity> ReadIdentityAsync(string bucket)
+    {
+        _buckets.TryAdd(bucket, new MemoryObjectStore());
+        var identity = StoreIdentity.CreateUnread();
+        await identity.ReadAsync(_buckets[bucket], NewId(), CancellationToken.None);
+        return identity;
+    }
+
+    private RegionMembership Start(string role, string bucket, StoreIdentity identity, int cells = 4)
+    {
+        var settings = new Dictionary<string, string> { ["Storage:Kind"] = "s3", ["Storage:S3:Bucket"] = bucket };
+        var member = new RegionMembership(
+            new Member(NewId(), role, "host", settings), identity,
+            Options.Create(new RabbitQueueOptions { Cells = cells }), _services.GetRequiredService<IMeterFactory>(),
+            _time, NullLogger<RegionMembership>.Instance);
+        member.MarkConnected();
+        _running.Add(member);
+        return member;
+    }
+
+    private void Run(int seconds)
+    {
+        for (var step = 0; step < seconds * 4; step++)
+        {
+            foreach (var announcement in _running.Select(member => member.TakeAnnouncement()).OfType<Member>())
+                _running.ForEach(member => member.Receive(Member.Parse(announcement.Serialize())!));
+            _time.Advance(TimeSpan.FromSeconds(0.25));
+        }
+    }
+
+    private Guid NewId() => Guid.CreateVersion7(_time.GetUtcNow());
+}
