@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Jobs;
 using Millrace.Core.Webhooks;
 using Millrace.Webhooks.Budgets;
 using Millrace.Webhooks.Sending;
@@ -57,6 +58,25 @@ public sealed class ManagedEndpointTests : IDisposable
         var at = DateTimeOffset.FromUnixTimeSeconds(long.Parse(heard.Headers["webhook-timestamp"], null));
         var signature = WebhookSignature.Compute([WebhookSecret.Parse(Sender.Secret)!], heard.Id, at, heard.Body);
         Assert.Equal(signature, heard.Headers["webhook-signature"]);
+    }
+
+    [Theory]
+    [InlineData("job.failed", false)]
+    [InlineData("job.succeeded", true)]
+    public async Task Send_ClosesTheJobIfNoDeliveryIsStored(string subscribed, bool staysOpen)
+    {
+        await using var receiver = await Receiver.StartAsync(500);
+        _tenants.SetEndpoints(Sender.Tenant, new TenantEndpoint("main", receiver.Url, [subscribed], [Sender.Secret]));
+        await using var sender = CreateSender();
+        await sender.OpenAsync();
+        var cancel = TestContext.Current.CancellationToken;
+        var job = await sender.EnqueueJobAsync();
+        await sender.Get<JobRepository>().MarkOpenAsync(job.Tenant, job.Id, cancel);
+
+        await sender.Get<DeliveryHandler>().HandleAsync(JobTickets.CreateWebhook(job, 0, job.AcceptedAt), cancel);
+
+        var entry = await sender.Store.HeadAsync(JobKeys.OpenEntry(job.Tenant, job.Id), cancel);
+        Assert.Equal((staysOpen, staysOpen), (entry is not null, await sender.DeliveryAsync(job) is not null));
     }
 
     [Fact]

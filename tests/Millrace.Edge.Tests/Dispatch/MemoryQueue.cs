@@ -18,7 +18,7 @@ internal sealed class MemoryQueue : ITicketQueue
 
     public IReadOnlyList<CellHealth> Health =>
         [.. Enumerable.Range(0, Cells).Select(
-            cell => new CellHealth(cell, HasLeader, HasLeader ? "" : "No leader.", []))];
+            cell => new CellHealth(cell, HasLeader, HasLeader ? "" : "No leader.", GetLanes()))];
 
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
     {
@@ -47,6 +47,9 @@ internal sealed class MemoryQueue : ITicketQueue
         await foreach (var ticket in _tickets.Reader.ReadAllAsync(cancellationToken))
             yield return new Lease(this, ticket);
     }
+
+    private LaneHealth[] GetLanes() =>
+        [.. Lanes.All.Select(lane => new LaneHealth(lane, 0, TimeSpan.Zero) { IsDrained = IsEmpty })];
 
     private sealed class Lease(MemoryQueue queue, Ticket ticket) : ILease
     {

@@ -10,7 +10,13 @@ namespace Millrace.Core.Jobs;
 /// The number of times workers have started the job, excluding attempts ended by a server-side failure. An attempt
 /// during which the worker crashed or disconnected remains counted.
 /// </param>
-public sealed record JobClaim(Guid Id, JobClaimant By, string Name, DateTimeOffset At, int Starts);
+public sealed record JobClaim(Guid Id, JobClaimant By, string Name, DateTimeOffset At, int Starts)
+{
+    /// <summary>Returns whether a worker may still be processing the job.</summary>
+    /// <param name="holdTimeout">The longest time for which a worker holds a job.</param>
+    public bool MayBeRunning(DateTimeOffset now, TimeSpan holdTimeout) =>
+        By == JobClaimant.Worker && Starts > 0 && now - At < holdTimeout;
+}
 
 /// <summary>The party that claimed a job. The numeric values are persisted.</summary>
 public enum JobClaimant

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Millrace.Core.Objects;
+using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Jobs;
 
@@ -17,6 +18,8 @@ namespace Millrace.Core.Jobs;
 /// <item><c>sources/{tenant}/…</c>: objects that a tenant writes directly to the bucket.</item>
 /// <item><c>idempotency/{tenant}/{SHA-256 of the key}</c>: idempotency entries.</item>
 /// <item><c>dead/{id}</c>: abandoned jobs.</item>
+/// <item><c>open-jobs/{tenant}/{id}</c>: accepted jobs that may still need a ticket.</item>
+/// <item><c>dead-letters/{id}.{lane}</c>: tickets that were moved to the dead-letter queue.</item>
 /// </list>
 /// </remarks>
 public static class JobKeys
@@ -35,6 +38,12 @@ public static class JobKeys
 
     /// <summary>The key prefix of abandoned jobs.</summary>
     public const string Dead = "dead/";
+
+    /// <summary>The key prefix of the entries of open jobs.</summary>
+    public const string Open = "open-jobs/";
+
+    /// <summary>The key prefix of the marks of dead-lettered tickets.</summary>
+    public const string DeadLetters = "dead-letters/";
 
     private const int SegmentLengthMax = 128;
     private const int IdLength = 32;
@@ -125,6 +134,14 @@ public static class JobKeys
 
     /// <summary>Returns the key of an abandoned job's entry.</summary>
     public static ObjectKey DeadJob(Guid id) => ObjectKey.Parse(Dead + EncodeId(id));
+
+    /// <summary>Returns the key of a job's <see cref="OpenJob"/> entry.</summary>
+    public static ObjectKey OpenEntry(string tenant, Guid id) =>
+        ObjectKey.Parse($"{Open}{EncodeTenant(tenant)}/{EncodeId(id)}");
+
+    /// <summary>Returns the key of the empty object that marks a job's ticket as dead-lettered.</summary>
+    public static ObjectKey DeadLetter(Guid id, Lane lane) =>
+        ObjectKey.Parse($"{DeadLetters}{EncodeId(id)}.{lane.Name()}");
 
     private static ObjectKey Part(string tenant, Guid id, string name) =>
         ObjectKey.Parse($"{GetJobsPrefix(tenant)}{EncodeId(id)}.{name}");

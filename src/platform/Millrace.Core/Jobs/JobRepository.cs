@@ -1,4 +1,5 @@
 using Millrace.Core.Objects;
+using Millrace.Core.Tickets;
 
 namespace Millrace.Core.Jobs;
 
@@ -50,6 +51,22 @@ public sealed class JobRepository(IObjectStore store)
     /// <summary>Stores the entry for an abandoned job.</summary>
     public Task PutAsync(DeadJob dead, CancellationToken cancellationToken) =>
         store.PutAsync(JobKeys.DeadJob(dead.Id), JobSerializer.Write(dead), PutMode.Replace, cancellationToken);
+
+    /// <summary>Creates or renews a job's <see cref="OpenJob"/> entry.</summary>
+    public Task MarkOpenAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        store.PutAsync(JobKeys.OpenEntry(tenant, id), Stream.Null, 0, PutMode.Replace, cancellationToken);
+
+    /// <summary>Deletes a job's <see cref="OpenJob"/> entry, because the job needs no more tickets.</summary>
+    public Task MarkClosedAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        store.DeleteAsync(JobKeys.OpenEntry(tenant, id), cancellationToken);
+
+    /// <summary>Records that a ticket was dead-lettered, so that it is not mistaken for a lost one.</summary>
+    public Task MarkDeadLetterAsync(Ticket ticket, CancellationToken cancellationToken) =>
+        store.PutAsync(JobKeys.DeadLetter(ticket.Id, ticket.Lane), Stream.Null, 0, PutMode.Replace, cancellationToken);
+
+    /// <summary>Returns whether a job's ticket in a lane was dead-lettered.</summary>
+    public async Task<bool> IsDeadLetterAsync(Guid id, Lane lane, CancellationToken cancellationToken) =>
+        await store.HeadAsync(JobKeys.DeadLetter(id, lane), cancellationToken) is not null;
 
     /// <summary>Claims a job unless it has already been claimed.</summary>
     /// <param name="cancellationToken">Cancels the operation. The claim may still be stored.</param>

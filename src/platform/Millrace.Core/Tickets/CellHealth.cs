@@ -14,4 +14,11 @@ public sealed record CellHealth(int Cell, bool IsHealthy, string Reason, IReadOn
 /// The age of the oldest waiting ticket, or zero if the lane is empty. If the queue backend does not report the age,
 /// this is a lower bound: the wait time of the most recently delivered ticket.
 /// </param>
-public readonly record struct LaneHealth(Lane Lane, long Depth, TimeSpan OldestAge);
+public readonly record struct LaneHealth(Lane Lane, long Depth, TimeSpan OldestAge)
+{
+    /// <summary>
+    /// Whether the lane is known to have delivered all of its tickets. A depth of zero does not prove this, because a
+    /// queue without a leader reports it too.
+    /// </summary>
+    public bool IsDrained { get; init; }
+}

@@ -60,7 +60,8 @@ public sealed record Ticket
     public int Strikes { get; init; }
 
     /// <summary>
-    /// Whether this ticket is a hedge, that is, a duplicate sent because the original is taking too long.
+    /// Whether this ticket is a hedge, that is, a duplicate sent because the original is taking too long. For a
+    /// durable job, an edge sends one if the original appears to be lost.
     /// </summary>
     public bool Hedge { get; init; }
 

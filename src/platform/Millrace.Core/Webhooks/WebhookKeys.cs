@@ -68,6 +68,13 @@ public static class WebhookKeys
                 : null;
     }
 
+    /// <summary>Returns the job ID in the key of a scheduled attempt, or null if the key is invalid.</summary>
+    public static Guid? ParseDueJob(ObjectKey due)
+    {
+        if (due.ToString().Split('/') is not [_, _, _, var name, _]) return null;
+        return name.Split('-') is [_, var text, _] && Guid.TryParseExact(text, "N", out var job) ? job : null;
+    }
+
     /// <summary>Returns the key to which an unreadable object is moved.</summary>
     public static ObjectKey GetBrokenKey(ObjectKey key) =>
         ObjectKey.Parse(Broken + Hash(key.ToString()));

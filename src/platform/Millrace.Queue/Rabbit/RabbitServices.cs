@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Jobs;
 using Millrace.Core.Membership;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
@@ -43,7 +44,8 @@ public static class RabbitServices
             provider.GetRequiredService<IOptions<RabbitQueueOptions>>(),
             provider.GetRequiredService<RabbitBroker>(), provider.GetRequiredService<QueueMetrics>(),
             provider.GetRequiredService<TimeProvider>(), new Random(seed),
-            provider.GetRequiredService<ILoggerFactory>(), provider.GetService<RegionMembership>()));
+            provider.GetRequiredService<ILoggerFactory>(), provider.GetService<RegionMembership>(),
+            provider.GetService<JobRepository>()));
         services.AddSingleton<RabbitPoisonLedger>();
         services.AddSingleton<ITicketQueue>(provider => provider.GetRequiredService<RabbitTicketQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<RabbitPoisonLedger>());

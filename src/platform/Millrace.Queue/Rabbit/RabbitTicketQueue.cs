@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Health;
 using Millrace.Queue.Rabbit.Leases;
@@ -37,9 +38,10 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
     /// <param name="metrics">The queue metrics, which must not be shared with another queue.</param>
     /// <param name="random">Selects the node at which this worker starts.</param>
     /// <param name="membership">Decides whether this process may use the durable lanes. Null allows them.</param>
+    /// <param name="jobs">Records dead letters. Null if the process has no object store.</param>
     public RabbitTicketQueue(
         IOptions<RabbitQueueOptions> options, RabbitBroker broker, QueueMetrics metrics, TimeProvider time,
-        Random random, ILoggerFactory logs, RegionMembership? membership = null)
+        Random random, ILoggerFactory logs, RegionMembership? membership = null, JobRepository? jobs = null)
     {
         _options = options.Value;
         _broker = broker;
@@ -47,7 +49,7 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
         _time = time;
         _logger = logs.CreateLogger<RabbitTicketQueue>();
         _publisher = new RabbitPublisher(broker, _options, time);
-        _reader = new TicketReader(broker, _publisher, _options, new TicketTrace(logs), time, _logger);
+        _reader = new TicketReader(broker, _publisher, _options, new TicketTrace(logs), jobs, time, _logger);
         _returner = new TicketReturner(broker, _publisher, _options, time);
         _gate = new MembershipGate(membership, time);
         _offset = random.Next(1 << 16);

@@ -119,7 +119,10 @@ internal sealed class LeaseDispatcher(SqliteQueueOptions options, TimeProvider t
         {
             return [.. Lanes.All.Select(lane => (Lane: lane, Buffer: _lanes[(int)lane])).Select(held => new LaneHealth(
                 held.Lane, held.Buffer.Depth,
-                held.Buffer.OldestSince is { } since ? time.GetElapsedTime(since, now) : TimeSpan.Zero))];
+                held.Buffer.OldestSince is { } since ? time.GetElapsedTime(since, now) : TimeSpan.Zero)
+            {
+                IsDrained = held.Buffer.Depth == 0,
+            })];
         }
     }
 

@@ -100,6 +100,8 @@ internal sealed partial class DeliveryHandler(
         }
         if (!endpoint.Events.Any(wanted => wanted.ToTypeName() == pending.Delivery.Type))
         {
+            // No delivery is stored, so an edge would otherwise consider the webhook lost.
+            await jobs.MarkClosedAsync(pending.Delivery.Tenant, pending.Delivery.Id, cancellationToken);
             metrics.RecordOutcome("unwanted");
             return;
         }

@@ -46,7 +46,7 @@ internal sealed class JobFollowUps(ITicketQueue queue, Jitter jitter, IOptions<J
     {
         try
         {
-            var renewed = ticket with { Attempt = ticket.Attempt + 1 };
+            var renewed = ticket with { Attempt = ticket.Attempt + 1, Hedge = false };
             return await EnqueueAsync(renewed, cancellationToken) == EnqueueOutcome.Stored;
         }
         catch (Exception exception) when (exception is IOException or TimeoutException or OperationCanceledException)

@@ -82,13 +82,14 @@ internal sealed partial class JobHandler(
     {
         var (tenant, id) = (lease.Ticket.Tenant, lease.Ticket.Id);
         if (await objects.GetRecordAsync(tenant, id, wait) is not { } record) return DropOrphanedTicket(id);
-        var (claim, isFirst) = await ClaimAsync(record, wait);
+        var (claim, earlier) = await ClaimAsync(record, wait);
 
         // If this is the job's first claim, no worker can have stored an outcome, so the lookup is skipped. An outcome
         // stored by a cleanup sweep is detected when this attempt stores its own.
-        if (!isFirst && await objects.GetOutcomeAsync(tenant, id, wait) is { } known)
+        if (earlier is not null && await objects.GetOutcomeAsync(tenant, id, wait) is { } known)
             return await FinalizeJobAsync(record, known, LeaseOutcome.Taken, hold);
         if (claim.By == JobClaimant.Caller) return await CancelAsync(record, hold);
+        if (IsNeedlessHedge(lease, earlier)) return LeaseResult.Complete(LeaseOutcome.Taken);
 
         // The job has expired, so the client could no longer download its results.
         if (record.HasExpired(time.GetUtcNow()))
@@ -98,8 +99,19 @@ internal sealed partial class JobHandler(
         var job = new JobAttempt(record, lease.Ticket, newId(), claim, hold)
         {
             SaveClaim = counted => objects.ReplaceAsync(tenant, counted, hold),
-            IsCounted = isFirst,
+            IsCounted = earlier is null,
         };
+        return await RunAttemptAsync(lease, job, place, wait);
+    }
+
+    // The edge took a job for lost, but a worker has it. If that worker is gone too, the edge sends another ticket.
+    private bool IsNeedlessHedge(ILease lease, JobClaim? earlier) =>
+        lease is { Ticket.Hedge: true, Deliveries: 1 }
+        && earlier?.MayBeRunning(time.GetUtcNow(), _options.HoldTimeout) == true;
+
+    private async Task<LeaseResult> RunAttemptAsync(
+        ILease lease, JobAttempt job, LanePermit place, CancellationToken wait)
+    {
         try
         {
             var made = await conversion.ConvertAsync(job, place, wait);
@@ -123,16 +135,16 @@ internal sealed partial class JobHandler(
     /// Claims a job. If the job was claimed before, the incremented start count is stored only when a kernel receives
     /// the image.
     /// </summary>
-    /// <returns>The claim including this start, and whether it is the job's first claim.</returns>
-    private async Task<(JobClaim Claim, bool IsFirst)> ClaimAsync(JobRecord record, CancellationToken wait)
+    /// <returns>The claim including this start, and the claim that existed before, if any.</returns>
+    private async Task<(JobClaim Claim, JobClaim? Earlier)> ClaimAsync(JobRecord record, CancellationToken wait)
     {
         var mine = new JobClaim(record.Id, JobClaimant.Worker, self.Name, time.GetUtcNow(), 1);
         var held = await objects.ClaimAsync(record.Tenant, mine, wait);
 
         // An existing claim may come from this same write if the response was lost. The claims are then identical,
         // including the timestamp.
-        if (held == mine) return (mine, true);
-        return (held.By == JobClaimant.Caller ? held : mine with { Starts = held.Starts + 1 }, false);
+        if (held == mine) return (mine, null);
+        return (held.By == JobClaimant.Caller ? held : mine with { Starts = held.Starts + 1 }, held);
     }
 
     /// <summary>

@@ -61,6 +61,8 @@ public sealed class AcceptanceStepTests
         var isWhole = record is not null && server.Store.Bytes(record.Source.Key) is not null;
         if (isAccepted) Assert.True(isWhole && claim.By == JobClaimant.Worker, $"Incomplete job, step {step}.");
         else Assert.True(record is null || isWhole || claim.By == JobClaimant.Caller, $"Partial job, step {step}.");
+        var isOpen = server.Store.Bytes(JobKeys.OpenEntry(ticket.Tenant, ticket.Id)) is not null;
+        Assert.True(isOpen || !isAccepted, $"The job would not survive a lost queue, step {step}.");
         if (isWhole && claim.By == JobClaimant.Worker) await server.EndAsync(ticket);
     }
 

@@ -104,7 +104,7 @@ public sealed class IdempotencyTests
     {
         await using var server = await JobServer.StartAsync();
         // The last step, which marks the key as accepted, fails.
-        server.Store.Failure = new(4, Happens: false, Lasts: true);
+        server.Store.Failure = new(5, Happens: false, Lasts: true);
         var first = await server.SubmitAsync(headers: Key);
         server.Store.Heal();
         await server.ClaimAsync(await server.Queue.TakeAsync());

@@ -14,6 +14,7 @@ using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Jobs.Cleanup;
+using Millrace.Edge.Api.Jobs.Recovery;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
@@ -54,9 +55,12 @@ internal sealed class JobServer : IAsyncDisposable
 
     public MemoryObjectStore Store => Parts.Store;
 
-    /// <summary>The keys of all stored objects except the leases of the cleanup.</summary>
+    /// <summary>The keys of all stored objects except leases and the entries that the recovery maintains.</summary>
     public IReadOnlyList<string> Keys =>
-        [.. Store.Keys.Where(key => !key.StartsWith(SweepLease.Prefix, StringComparison.Ordinal))];
+    [
+        .. Store.Keys.Where(
+            key => key.Split('/')[0] + "/" is not (SweepLease.Prefix or JobRecovery.LeasePrefix or JobKeys.Open)),
+    ];
 
     public MemoryQueue Queue => Parts.Queue;
 

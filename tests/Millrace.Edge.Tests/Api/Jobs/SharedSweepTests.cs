@@ -65,7 +65,7 @@ public sealed class SharedSweepTests
 
         Assert.InRange(whileLeased, 1, 200);
         Assert.Empty(server.Keys);
-        Assert.Equal(2, server.Store.Keys.Count);
+        Assert.Equal(2, server.Store.Keys.Count(key => key.StartsWith(SweepLease.Prefix, StringComparison.Ordinal)));
     }
 
     [Fact]

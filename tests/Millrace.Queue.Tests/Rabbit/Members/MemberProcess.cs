@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
@@ -25,7 +26,7 @@ internal sealed class MemberProcess(IHost host) : IAsyncDisposable
         rabbit.Options = rabbit.Options with { Cells = cells };
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Configuration.AddInMemoryCollection(rabbit.Settings());
-        builder.Services.AddSingleton(identity).AddSingleton(store).AddRabbitQueue(id.GetHashCode())
+        builder.Services.AddSingleton(identity).AddSingleton(new JobRepository(store)).AddRabbitQueue(id.GetHashCode())
             .AddRegionMembership(new Member(id, role, "host", new Dictionary<string, string>()));
         var host = builder.Build();
         await host.StartAsync(CancellationToken.None);

@@ -42,7 +42,10 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         return new CellHealth(
             cell, reason.Length == 0, reason,
             [.. Lanes.All.Select(
-                lane => new LaneHealth(lane, GetLaneMonitor(lane).Depth, GetLaneMonitor(lane).LastWaitTime))]);
+                lane => new LaneHealth(lane, GetLaneMonitor(lane).Depth, GetLaneMonitor(lane).LastWaitTime)
+                {
+                    IsDrained = GetLaneMonitor(lane).IsDrained,
+                })]);
     }
 
     /// <summary>Polls the queues until cancelled.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Links;
 
@@ -9,8 +10,8 @@ namespace Millrace.Queue.Rabbit.Leases;
 /// dead-letter queue with the reason. The original is acknowledged only after that publish is confirmed.
 /// </summary>
 internal sealed partial class TicketReader(
-    RabbitBroker broker, RabbitPublisher publisher, RabbitQueueOptions options, TicketTrace trace, TimeProvider time,
-    ILogger logger)
+    RabbitBroker broker, RabbitPublisher publisher, RabbitQueueOptions options, TicketTrace trace, JobRepository? jobs,
+    TimeProvider time, ILogger logger)
 {
     /// <summary>Returns the ticket, or null if the message was dead-lettered or requeued instead.</summary>
     public async Task<Ticket?> ReadAsync(int cell, Lane lane, LaneSubscription subscription, LaneDelivery delivery)
@@ -29,8 +30,23 @@ internal sealed partial class TicketReader(
                 return ticket;
             }
         }
-        await DeadLetterAsync(cell, lane, reason, subscription, delivery);
+        var isMoved = await DeadLetterAsync(cell, lane, reason, subscription, delivery);
+        if (isMoved && lane.IsDurable() && reading.Ticket is { } dead) await MarkAsync(dead);
         return null;
+    }
+
+    private async Task MarkAsync(Ticket dead)
+    {
+        if (jobs is null) return;
+        using var limit = new CancellationTokenSource(options.CallTimeout, time);
+        try
+        {
+            await jobs.MarkDeadLetterAsync(dead, limit.Token);
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            LogNotMarked(dead.Id, exception.Message);
+        }
     }
 
     private string? GetRejectionReason(Ticket ticket, int cell, Lane lane, LaneDelivery delivery)
@@ -42,7 +58,7 @@ internal sealed partial class TicketReader(
             : null;
     }
 
-    private async Task DeadLetterAsync(
+    private async Task<bool> DeadLetterAsync(
         int cell, Lane lane, string reason, LaneSubscription subscription, LaneDelivery delivery)
     {
         var queue = broker.Topology.GetQueueName(cell, lane);
@@ -69,7 +85,13 @@ internal sealed partial class TicketReader(
         if (isStored) broker.Metrics.RecordDeadLetter();
         LogParked(
             queue, isStored ? "moved to the dead-letter queue" : "requeued because dead-lettering failed", reason);
+        return isStored;
     }
+
+    [LoggerMessage(4114, LogLevel.Warning,
+        "The dead letter of job {Job} could not be recorded in the object store, so an edge may enqueue the job "
+        + "again: {Reason}")]
+    private partial void LogNotMarked(Guid job, string reason);
 
     [LoggerMessage(4112, LogLevel.Warning, "A message in queue {Queue} was {Fate}: {Reason}")]
     private partial void LogParked(string queue, string fate, string reason);

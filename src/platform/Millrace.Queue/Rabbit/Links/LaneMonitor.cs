@@ -44,6 +44,10 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     /// </summary>
     public bool HasLeader => Consumers > 0 && time.GetElapsedTime(Interlocked.Read(ref _seen)) < LeaderWindow;
 
+    /// <summary>Whether a recent poll found consumers, which shows a leader, and no ready messages.</summary>
+    public bool IsDrained =>
+        Depth == 0 && Consumers > 0 && time.GetElapsedTime(Interlocked.Read(ref _seen)) < RecentWindow;
+
     /// <summary>
     /// How long the queue has continuously had ready messages, as of the last poll. Zero if the queue is empty or no
     /// recent poll succeeded, which happens when the queue has no leader.

@@ -11,10 +11,10 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>
-/// Accepts durable jobs. Stores the source image, stores the record and enqueues the ticket, in that order, before the
-/// client receives a response. A crash between steps leaves either a job that completes or objects that a sweep
-/// deletes. An idempotency entry is stored before the source image, so later requests with the same key resume the same
-/// job.
+/// Accepts durable jobs. Stores the source image and the record, enqueues the ticket and marks the job as open, in that
+/// order, before the client receives a response. A crash between steps leaves either a job that completes or objects
+/// that a sweep deletes. An idempotency entry is stored before the source image, so later requests with the same key
+/// resume the same job.
 /// </summary>
 internal sealed partial class JobAcceptance(
     IObjectStore store, JobRepository objects, ITicketQueue queue, IOptions<JobsOptions> options, TimeProvider time,
@@ -104,7 +104,7 @@ internal sealed partial class JobAcceptance(
             case IdempotencyVerdict.Wait:
                 return (first, new(null, Pending()));
             case IdempotencyVerdict.Same:
-            case IdempotencyVerdict.TakeOver when await HasStartedAsync(draft.Tenant, first.Id, cancellationToken):
+            case IdempotencyVerdict.TakeOver when await TryAdoptAsync(draft.Tenant, first.Id, cancellationToken):
                 var record = await objects.GetRecordAsync(draft.Tenant, first.Id, cancellationToken);
                 var gone = record is null ? Problem.Create(ProblemKinds.JobExpired) : null;
                 return (first, new(record, gone) { IsDuplicate = true });
@@ -135,12 +135,18 @@ internal sealed partial class JobAcceptance(
         }
     }
 
-    private async Task<bool> HasStartedAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
-        await objects.ClaimAsync(tenant, id, cancellationToken) is { By: JobClaimant.Worker };
+    // A job that a worker has started counts as accepted, even if its submission was interrupted.
+    private async Task<bool> TryAdoptAsync(string tenant, Guid id, CancellationToken cancellationToken)
+    {
+        if (await objects.ClaimAsync(tenant, id, cancellationToken) is not { By: JobClaimant.Worker }) return false;
+        await objects.MarkOpenAsync(tenant, id, cancellationToken);
+        return true;
+    }
 
     private async Task<JobStoreResult> StoreAsync(JobDraft draft, CancellationToken cancellationToken)
     {
         JobRecord? record = null;
+        var isQueued = false;
         try
         {
             // Existing objects come from an earlier attempt at the same job. The idempotency entry has verified the
@@ -160,13 +166,15 @@ internal sealed partial class JobAcceptance(
             {
                 await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Replace, cancellationToken);
             }
-            return await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored
-                ? new(record, null, true)
-                : new(record, Problem.Create(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);
+            isQueued = await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored;
+            if (!isQueued)
+                return new(record, Problem.Create(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);
+            await objects.MarkOpenAsync(record.Tenant, record.Id, cancellationToken);
+            return new(record, null, true);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            return new(record, ToProblem(exception, draft.Id), exception is QueueFailedException);
+            return new(record, ToProblem(exception, draft.Id), isQueued || exception is QueueFailedException);
         }
     }
 
@@ -198,7 +206,10 @@ internal sealed partial class JobAcceptance(
             // must find the claim, so that the worker does not start the job.
             var mine = new JobClaim(draft.Id, JobClaimant.Caller, "edge", time.GetUtcNow(), 0);
             if (mayBeQueued && (await objects.ClaimAsync(draft.Tenant, mine, timeout.Token)).By == JobClaimant.Worker)
+            {
+                await objects.MarkOpenAsync(draft.Tenant, draft.Id, timeout.Token);
                 return false;
+            }
             await store.DeleteAsync(JobKeys.Record(draft.Tenant, draft.Id), timeout.Token);
             await store.DeleteAsync(JobKeys.Source(draft.Tenant, draft.Id), timeout.Token);
             if (draft.Watermark is not null)

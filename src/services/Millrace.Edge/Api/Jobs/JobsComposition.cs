@@ -8,6 +8,7 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Api.Jobs.Cleanup;
+using Millrace.Edge.Api.Jobs.Recovery;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
@@ -51,6 +52,9 @@ public static class JobsComposition
         services.AddSingleton<JobExpiry>();
         services.AddSingleton<JobSweep>();
         services.AddHostedService(provider => provider.GetRequiredService<JobSweep>());
+        services.AddSingleton(
+            provider => ActivatorUtilities.CreateInstance<JobRecovery>(provider, SweepLease.CreateId()));
+        services.AddHostedService(provider => provider.GetRequiredService<JobRecovery>());
         return services;
     }
 

@@ -109,6 +109,13 @@ public sealed record JobsOptions
     /// to 256. Default: 128.
     /// </summary>
     [Range(1, 256)] public int SweepCallsMax { get; init; } = 128;
+
+    /// <summary>
+    /// Interval between searches for jobs and webhooks that the queue has lost. They are enqueued again after two or
+    /// three intervals. Range: 1 s to 2 min. Default: 30 s.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:01", "00:02:00")]
+    public TimeSpan RecoveryInterval { get; init; } = TimeSpan.FromSeconds(30);
 }
 
 /// <summary>An origin from which source images can be fetched.</summary>

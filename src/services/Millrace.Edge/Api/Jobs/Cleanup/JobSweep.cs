@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -20,12 +19,11 @@ internal sealed partial class JobSweep(
 {
     // The pause before resuming an incomplete sweep.
     private static readonly TimeSpan ResumeDelay = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly JobsOptions _options = options.Value;
     private readonly Jitter _jitter = new(new Random(Guid.CreateVersion7(time.GetUtcNow()).GetHashCode()));
     private readonly SweepLease _lease =
-        new(store, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), time);
+        new(store, SweepLease.CreateId(), SweepLease.Prefix, SweepLease.Lifetime, time);
 
     private readonly DueJobSweep _jobs = new(store, expiry, options.Value, time);
     private readonly OldObjectSweep _others = new(store, options.Value, time);
@@ -44,15 +42,7 @@ internal sealed partial class JobSweep(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await Task.WhenAll(RunAsync(_jobs.SweepAsync, stoppingToken), RunAsync(_others.SweepAsync, stoppingToken));
-        using var timeout = new CancellationTokenSource(ReleaseTimeout, time);
-        try
-        {
-            await _lease.ReleaseAsync(timeout.Token);
-        }
-        catch (Exception exception) when (exception is IOException or OperationCanceledException)
-        {
-            // The other edges take over when the lease expires.
-        }
+        await _lease.ReleaseAsync();
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "This is the top-level loop, and the next sweep retries.")]

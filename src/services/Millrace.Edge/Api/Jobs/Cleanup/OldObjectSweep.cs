@@ -3,7 +3,7 @@ using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Api.Jobs.Cleanup;
 
-/// <summary>Deletes expired uploads, idempotency entries and dead job entries in this edge's share.</summary>
+/// <summary>Deletes expired uploads, idempotency entries, dead jobs and dead letters in this edge's share.</summary>
 internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, TimeProvider time)
 {
     // Each of these objects takes one call to delete, whereas a job takes about eight.
@@ -25,9 +25,14 @@ internal sealed class OldObjectSweep(IObjectStore store, JobsOptions options, Ti
         var now = time.GetUtcNow();
         var areUploadsDone = await _uploads.DeleteAsync(now - options.UploadKeep, _limits, IsOwned, cancellationToken);
         var areEntriesDone = await SweepEntriesAsync(now, IsOwned, cancellationToken);
-        var dead = ObjectKey.Parse(JobKeys.Dead + JobKeys.GetIdBoundary(now - options.OrphanAge - options.RecordKeep));
-        return await store.DeleteAsync(JobKeys.Dead, dead, IsOwned, _limits, cancellationToken) is null
-            && areUploadsDone && areEntriesDone;
+        var areDeadJobsDone = await SweepDeadAsync(JobKeys.Dead);
+        return await SweepDeadAsync(JobKeys.DeadLetters) && areDeadJobsDone && areUploadsDone && areEntriesDone;
+
+        async Task<bool> SweepDeadAsync(string prefix)
+        {
+            var newest = ObjectKey.Parse(prefix + JobKeys.GetIdBoundary(now - options.OrphanAge - options.RecordKeep));
+            return await store.DeleteAsync(prefix, newest, IsOwned, _limits, cancellationToken) is null;
+        }
 
         bool IsOwned(ObjectHead head) => share.Owns(head.Key.ToString());
     }
