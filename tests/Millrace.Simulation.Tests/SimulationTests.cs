@@ -29,7 +29,7 @@ public sealed class SimulationTests
 
         string[] expected = ["converted", "accepted", "rate", "key", "Quarantined", "KernelCrashed", "KernelDeadline",
             "QueueDeadline", "store-unavailable", "record", "seal", "late", "full limit", "cut-off edge restarted",
-            "region returned", "regional seal", "region declared lost", "ImageHeld"];
+            "region returned", "regional seal", "region declared lost", "ImageHeld", "lost ticket"];
         Assert.All(expected, word => Assert.Contains(word, result.Words.Keys));
     }
 

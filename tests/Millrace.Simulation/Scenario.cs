@@ -22,17 +22,24 @@ internal sealed class Scenario : IDisposable
     private static readonly TimeSpan FaultDuration = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan RecoveryDuration = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan HealthyDuration = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(12);
+
+    // A job that loses both its worker and its ticket waits until its claim is 11 minutes old.
+    private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(20);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly Region _region;
     private readonly Traffic _traffic;
     private readonly Timeline _line;
+    private readonly bool _losesQueue;
 
     private Scenario(int seed, PlantedBug bug, SimTrace? trace)
     {
         _line = new Timeline(seed) { Trace = trace };
-        _region = new Region(_line, bug);
+
+        // The other seeds run without the recovery, which would hide a bug that loses tickets.
+        _losesQueue = _line.Hits(0.5);
+        var setup = new RegionSetup { RecoversJobs = _losesQueue && bug != PlantedBug.LostJobsIgnored };
+        _region = new Region(_line, bug, setup);
         _traffic = new Traffic(_region);
     }
 
@@ -69,6 +76,7 @@ internal sealed class Scenario : IDisposable
         Settle();
         RunUntil(WarmUpDuration + FaultDuration + RecoveryDuration + HealthyDuration);
         RunToTheEnd();
+        if (_region.Broker.LostTickets > 0) _traffic.Outcomes["lost ticket"] = _region.Broker.LostTickets;
         if (_line.HasCrossThreadCall)
             _region.Checker.ReportViolation("thread", "code escaped from its context to the thread pool");
         return new SeedResult(
@@ -84,6 +92,7 @@ internal sealed class Scenario : IDisposable
                 _traffic.SendAny);
         }
         for (var fault = _line.Chance.Next(FaultsMax); fault > 0; fault--) ScheduleInFaultPhase(nemesis.InjectFault);
+        if (_losesQueue) ScheduleInFaultPhase(() => _region.Broker.LoseJobs(_line.Between(0, 4000)));
         for (var change = _line.Chance.Next(KeyChanges); change > 0; change--)
         {
             ScheduleInFaultPhase(

@@ -59,6 +59,9 @@ public enum PlantedBug
     /// <summary>A request does not release its admission slot when the client disconnects.</summary>
     PlaceKept,
 
+    /// <summary>Edges do not look for jobs that the queue has lost.</summary>
+    LostJobsIgnored,
+
     /// <summary>Batch boundaries are not persisted before shipping, so they differ after a crash.</summary>
     CutNotWritten,
 

@@ -8,7 +8,8 @@ namespace Millrace.Simulation.Ports;
 
 /// <summary>
 /// The simulated broker. Its cells store tickets durably and use the product's own dispatcher for ordering, lanes,
-/// credit and redelivery. Confirms can be lost, connections can fail, and a cell can temporarily lose its leader.
+/// credit and redelivery. Confirms can be lost, connections can fail, a cell can temporarily lose its leader, and the
+/// tickets of all jobs can be lost.
 /// </summary>
 internal sealed class SimBroker
 {
@@ -17,6 +18,7 @@ internal sealed class SimBroker
 
     private readonly PlantedBug _bug;
     private readonly List<SimQueue> _members = [];
+    private int _pendingLosses;
 
     public SimBroker(Timeline line, int cells, InvariantChecker checker, OrderChecker order, PlantedBug bug)
     {
@@ -37,6 +39,12 @@ internal sealed class SimBroker
 
     /// <summary>The number of waiting and leased tickets.</summary>
     public int Depth => Cells.Sum(cell => cell.Depth);
+
+    /// <summary>Whether workers cannot connect, so that tickets accumulate.</summary>
+    public bool RejectsConsumers => _pendingLosses > 0;
+
+    /// <summary>The number of tickets that <see cref="LoseJobs"/> has removed.</summary>
+    public int LostTickets { get; private set; }
 
     /// <summary>Delivers waiting tickets after a worker's credit has changed.</summary>
     public void Match()
@@ -61,6 +69,25 @@ internal sealed class SimBroker
             Cells[cell].Elect();
             NotifyClients(cell, true);
         });
+    }
+
+    /// <summary>Disconnects the workers, and after a delay removes the waiting and leased tickets of jobs.</summary>
+    public void LoseJobs(TimeSpan delay)
+    {
+        _pendingLosses++;
+        foreach (var cell in Cells) cell.Disconnect("the queue is about to be lost");
+        Process.Line.After(delay, Process, () =>
+        {
+            foreach (var cell in Cells) Process.Watch(cell.RemoveJobsAsync(RecordLoss));
+            _pendingLosses--;
+        });
+    }
+
+    private void RecordLoss(Ticket ticket)
+    {
+        Process.Log($"loses the ticket of job {ticket.Id}");
+        Order.RecordRequestEnded(ticket.Id);
+        LostTickets++;
     }
 
     private void NotifyClients(int cell, bool isHealthy)
@@ -117,7 +144,24 @@ internal sealed class SimCell(SimBroker broker, int number, LeaseDispatcher disp
         HasLeader = false;
         // Tickets that were not replicated are lost with the leader.
         _unstored.Clear();
-        foreach (var connection in _connections.ToArray()) connection.Break("the cell lost its leader");
+        Disconnect("the cell lost its leader");
+    }
+
+    public void Disconnect(string why)
+    {
+        foreach (var connection in _connections.ToArray()) connection.Break(why);
+    }
+
+    /// <summary>Removes the tickets of jobs that are ready for delivery.</summary>
+    public async Task RemoveJobsAsync(Action<Ticket> removed)
+    {
+        var subscriber = new LeaseSubscriber([Lane.Bulk], new LeaseCredit(2));
+        using var empty = new CancellationTokenSource(TimeSpan.FromMilliseconds(1), broker.Process.Time);
+        while (await dispatcher.TakeAsync(subscriber, empty.Token) is { } waiting)
+        {
+            dispatcher.Free(subscriber, Lane.Bulk);
+            removed(waiting.Ticket!);
+        }
     }
 
     public void Elect() => HasLeader = true;

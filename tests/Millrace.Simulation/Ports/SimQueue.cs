@@ -36,7 +36,7 @@ internal sealed class SimQueue : ITicketQueue
     public bool CompletesOnDelivery => _bug == PlantedBug.CompletedAtHandout;
 
     public IReadOnlyList<CellHealth> Health =>
-        [.. _healthy.Select((isHealthy, cell) => new CellHealth(cell, isHealthy && !Flaps(), "", []))];
+        [.. _healthy.Select((isHealthy, cell) => new CellHealth(cell, isHealthy && !Flaps(), "", GetLanes(cell)))];
 
     public TimeSpan Delay() => _network.Faults.Delay();
 
@@ -99,7 +99,7 @@ internal sealed class SimQueue : ITicketQueue
 
     private void Connect(SimCell cell)
     {
-        if (!cell.HasLeader || _network.Faults.IsPartitioned(Process, _broker.Process))
+        if (!cell.HasLeader || _broker.RejectsConsumers || _network.Faults.IsPartitioned(Process, _broker.Process))
         {
             Reconnect(cell);
             return;
@@ -119,6 +119,13 @@ internal sealed class SimQueue : ITicketQueue
     {
         foreach (var connection in _connections.ToArray()) connection.Break(why);
     }
+
+    // Only the drained state is simulated. It is unknown while the cell has no leader.
+    private LaneHealth[] GetLanes(int cell) =>
+    [
+        .. _broker.Cells[cell].Dispatcher.GetLaneHealth().Where(lane => lane.Lane.IsDurable()).Select(
+            lane => lane with { Depth = 0, IsDrained = lane.IsDrained && _broker.Cells[cell].HasLeader }),
+    ];
 
     private bool Flaps() => _bug == PlantedBug.CellsFlap && Process.Line.Hits(0.1);
 }

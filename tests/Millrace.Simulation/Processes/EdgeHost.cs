@@ -7,6 +7,7 @@ using Millrace.Core.Usage;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Jobs.Cleanup;
+using Millrace.Edge.Api.Jobs.Recovery;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Dispatch.State;
@@ -82,10 +83,18 @@ internal sealed class EdgeHost(Region region, int number)
         var expiry = new JobExpiry(
             store, objects, queue, new JobMetrics(region), Jobs, process.Time, new SimLog<JobExpiry>(process));
         var sweep = new JobSweep(store, expiry, Jobs, process.Time, new SimLog<JobSweep>(process));
+        if (region.Setup.RecoversJobs) process.Watch(RecoverJobsAsync(process, store, queue));
         Journal?.Start(process, new MeteringOptions());
         var metering = new RequestMetering(Journal ?? (IUsageRecorder)region.Usage, process.Time);
         var parts = new EdgeParts(known, inquiry, gate, dispatcher, acceptance, sweep, sight, ledger, metering);
         return new EdgeProcess(region, process, new EdgeListener(process, dispatcher, fleet), parts);
+    }
+
+    private async Task RecoverJobsAsync(SimProcess process, SimStore store, SimQueue queue)
+    {
+        using var recovery = new JobRecovery(
+            store, queue, Jobs, process.Time, new SimLog<JobRecovery>(process), (ulong)region.Line.Chance.NextInt64());
+        await recovery.RunAsync(CancellationToken.None);
     }
 
     private KeyLookup Follow(SimProcess process, IdentityCache known)

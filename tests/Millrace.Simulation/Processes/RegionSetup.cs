@@ -27,6 +27,9 @@ internal sealed record RegionSetup
     /// <summary>Whether edges defer a worker after an invalid result.</summary>
     public bool Defers { get; init; } = true;
 
+    /// <summary>Whether edges look for jobs that the queue has lost.</summary>
+    public bool RecoversJobs { get; init; }
+
     /// <summary>The maximum number of entries in a page of the identity feed.</summary>
     public int PageEntries { get; init; } = 3;
 
