@@ -27,6 +27,13 @@ internal sealed partial class Member(MillraceProcess process) : IAsyncDisposable
         return response.IsSuccessStatusCode;
     }
 
+    /// <summary>Returns the body of that check's response.</summary>
+    public async Task<string> GetReadinessAsync()
+    {
+        using var response = await _client.GetAsync(Url + "/health/ready?scope=local", Cancel);
+        return await response.Content.ReadAsStringAsync(Cancel);
+    }
+
     /// <summary>Returns the <c>by</c> labels for which <c>millrace_process_rejected</c> is 1.</summary>
     public async Task<IReadOnlyList<string>> GetRejectingPeersAsync()
     {

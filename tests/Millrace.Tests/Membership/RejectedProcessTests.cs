@@ -116,6 +116,26 @@ public sealed class RejectedProcessTests : IClassFixture<SingleBroker>, IAsyncDi
         await sender.WaitUntilReadyAsync();
     }
 
+    [Theory]
+    [InlineData("webhooks", "--open")]
+    [InlineData("worker", "--kernels", "1", "--secret-file")]
+    [InlineData("edge", "--open", "--internal-urls", "http://127.0.0.1:0", "--secret-file")]
+    public async Task Process_WithAnotherStore_IsNotReadyAndNamesTheSetting(params string[] command)
+    {
+        const string Folder = "Storage__Files__Folder";
+        string[] arguments = command[^1] == "--secret-file" ? [.. command, _files["secret"]] : command;
+        var edge = await StartEdgeAsync(environment: [(Folder, _files["objects"])]);
+        await edge.WaitUntilReadyAsync();
+
+        var wrong = await StartAsync([.. arguments, "--brokers", Brokers], [(Folder, _files["other"])]);
+
+        await Wait.UntilAsync(
+            async () => (await wrong.GetReadinessAsync()).Contains("Storage:Files:Folder", StringComparison.Ordinal),
+            "the readiness check names the setting");
+        Assert.False(await wrong.IsReadyAsync());
+        Assert.True(await edge.IsReadyAsync());
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var member in _members) await member.DisposeAsync();
