@@ -53,6 +53,8 @@ def helm_values(runtime: Runtime) -> Iterator[str]:
         check_brokers(helm)
         yield "unquoted numbers work, and mistakes cause warnings"
         check_mistakes(helm)
+        yield "an empty storage size works as in 0.4, with a warning"
+        check_empty_storage(helm)
         yield "HTTPRoutes replace the Ingress, with the same paths and Services"
         check_routes(helm)
 
@@ -127,6 +129,17 @@ def check_mistakes(helm: Helm) -> None:
     require_equal([each["name"] for each in pod["imagePullSecrets"]], ["one", "two"])
     for subject in ("storageclass", "single.storge", "no storage", "replica", "under region"):
         require(subject in notes, f"No warning mentions '{subject}': {notes}")
+
+
+def check_empty_storage(helm: Helm) -> None:
+    values: Json = {"single": {"storage": ""}}
+    helm.apply("volatile", values, chart=helm.directory / CHART)
+    before = helm.get("volatile")["volatile-serve"]
+    notes = helm.apply("volatile", values)
+    after = helm.get("volatile")["volatile-serve"]
+    require_equal(after["metadata"]["uid"], before["metadata"]["uid"])
+    require_equal(after["spec"]["template"]["spec"]["volumes"][0], {"name": "data", "emptyDir": {}})
+    require("no storage" in notes, f"No warning mentions the storage: {notes}")
 
 
 def check_routes(helm: Helm) -> None:

@@ -44,7 +44,6 @@ in --metrics-urls.
 {{- $name := printf "%s-%s" $root.Release.Name .role }}
 {{- $options := include "millrace.options" (dict "root" $root "values" .values "spec" $spec "name" $name) | fromJson }}
 {{- $kind := ternary "StatefulSet" "Deployment" (hasKey .values "storage") }}
-{{- if and (eq $kind "StatefulSet") (not .values.storage) }}{{ fail (printf "The storage of %s is empty. Set a size, such as 20Gi." .role) }}{{ end }}
 {{- if and (eq $kind "StatefulSet") (gt (len $name) 52) }}{{ fail (printf "The name %s has more than 52 characters. Use a shorter release name." $name) }}{{ end -}}
 apiVersion: apps/v1
 kind: {{ $kind }}
