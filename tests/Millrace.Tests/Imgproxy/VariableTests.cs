@@ -57,6 +57,20 @@ public sealed class VariableTests
     }
 
     [Theory]
+    [InlineData("IMGPROXY_AUTOQUALITY_METHOD=size")]
+    [InlineData("IMGPROXY_AUTOQUALITY_METHOD=size\nIMGPROXY_AUTOQUALITY_TARGET=0.02", "--imgproxy")]
+    [InlineData("IMGPROXY_AUTOQUALITY_METHOD=dssim\nIMGPROXY_AUTOQUALITY_MAX=101")]
+    public async Task AutoQuality_ThatIsInvalid_IsIgnoredWithAWarning(string environment, params string[] options)
+    {
+        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
+            ["config", "show", "--given", .. options], null, ImgproxyProcess.Parse(environment));
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Contains("IMGPROXY_AUTOQUALITY_METHOD", errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("aq:", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("IMGPROXY_ENV_AWS_SECRET_ID=keys", "IMGPROXY_ENV_AWS_SECRET_ID")]
     [InlineData("IMGPROXY_ALLOWED_SOURCE=local://", "IMGPROXY_ALLOWED_SOURCE")]
     [InlineData("IMGPROXY_KEY=,\nIMGPROXY_SALT=,", "IMGPROXY_KEY")]

@@ -34,9 +34,10 @@ internal static partial class UnsupportedVariables
             .Select(name => Describe(name, "can restrict access but is not supported. Check its spelling, and remove "
                 + "it only if you do not need the restriction."))
             .ToList();
-        return errors.Count > 0
-            ? throw new InvalidDataException(string.Join(' ', errors))
-            : [.. names.Select(name => Describe(name, "is not supported and is ignored."))];
+        if (errors.Count > 0) throw new InvalidDataException(string.Join(' ', errors));
+        var warnings = names.ConvertAll(name => Describe(name, "is not supported and is ignored."));
+        if (AutoQualityVariables.FindWarning(variables) is { } warning) warnings.Add(warning);
+        return warnings;
     }
 
     private static string Describe(string name, string problem) =>
