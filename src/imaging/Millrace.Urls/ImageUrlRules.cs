@@ -54,6 +54,9 @@ public sealed record ImageUrlRules
     /// <summary>Whether high dynamic range is kept unless a URL says otherwise. Default: false.</summary>
     public bool KeepsHdr { get; init; }
 
+    /// <summary>Whether imgproxy's <c>crop</c> refers to the image before it is turned. Default: false.</summary>
+    public bool CropsBeforeRotation { get; init; }
+
     /// <summary>The encoder options that apply before the options of a URL. Default: none.</summary>
     public FormatChoices Choices { get; init; }
 
@@ -105,5 +108,6 @@ public sealed record ImageUrlRules
         WatermarkOpacity = WatermarkOpacity,
         AllowsLimits = AllowsLimits,
         KeepsHdr = KeepsHdr,
+        CropsBeforeRotation = CropsBeforeRotation,
     };
 }

@@ -17,6 +17,9 @@ public sealed record ConsoleEnvironment
     /// <summary>Whether the server runs without API keys.</summary>
     public bool IsOpen { get; init; }
 
+    /// <summary>Whether the crop of an image URL refers to the image before it is turned.</summary>
+    public bool CropsBeforeRotation { get; init; }
+
     /// <summary>A file with a secret that all replicas share. The cookie key is derived from it.</summary>
     public required string SecretPath { get; init; }
 

@@ -67,6 +67,13 @@ public sealed record UrlOptions : IValidatableObject
     /// </summary>
     public bool KeepHdr { get; init; }
 
+    /// <summary>
+    /// Whether <c>crop</c> refers to the image before <c>rotate</c> and <c>flip</c>, as in release 0.4, in the imgproxy
+    /// URLs of the server and of all tenants. In a region, set it for management too, which writes such URLs. Default:
+    /// false, which is imgproxy's order.
+    /// </summary>
+    public bool CropBeforeRotation { get; init; }
+
     /// <summary>Encoder effort for WebP output. Range: 0 (fastest) to 9. Default: 3.</summary>
     [Range(0, 9)] public int? WebpEffort { get; init; }
 
@@ -136,6 +143,7 @@ public sealed record UrlOptions : IValidatableObject
         PreferredFormats = PreferredFormats.Count == 0 ? null : ParseFormats(PreferredFormats),
         PassesSvg = PassSvg,
         KeepsHdr = KeepHdr,
+        CropsBeforeRotation = CropBeforeRotation,
         Choices = new() { WebpEffort = WebpEffort, AvifEffort = AvifEffort, JxlEffort = JxlEffort },
         ArgumentSeparator = ArgumentSeparator,
         Base64IncludesFileName = Base64IncludesFileName,

@@ -48,6 +48,7 @@ public static class ImageUrlReader
             return new(null, wrongSource);
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
+        draft.CropsSource |= rules.CropsBeforeRotation;
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);
         return new(url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) }, null);

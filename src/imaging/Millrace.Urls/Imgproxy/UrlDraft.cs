@@ -44,7 +44,7 @@ internal struct UrlDraft()
     public AutoQualityDraft AutoQuality = new();
     public ImageFormat? Format;
 
-    /// <summary>Whether the crop comes from transform parameters, which refer to the image before rotation.</summary>
+    /// <summary>Whether the crop refers to the image before rotation, as that of transform parameters does.</summary>
     public bool CropsSource;
 
     /// <summary>Whether to encode in several formats and return the smallest result.</summary>

@@ -18,12 +18,14 @@ public static class UrlOptionWriter
         [ImageFormat.Jpeg, ImageFormat.Png, ImageFormat.Webp, ImageFormat.Avif];
 
     /// <param name="transform">A canonical transform from <see cref="TransformParser"/>.</param>
-    public static WrittenUrlOptions Write(Transform transform)
+    /// <param name="cropsBeforeRotation">The server's <see cref="ImageUrlRules.CropsBeforeRotation"/>.</param>
+    public static WrittenUrlOptions Write(Transform transform, bool cropsBeforeRotation = false)
     {
         var equivalent = ToUrlTerms(transform);
-        string[] options =
-            [.. UrlOptionSyntax.Write(CanonicalTransform.Normalize(TurnedCrop.FromSource(equivalent)))];
-        return new(options, FindDifferences(equivalent, options));
+        var written = cropsBeforeRotation ? equivalent : TurnedCrop.FromSource(equivalent);
+        string[] options = [.. UrlOptionSyntax.Write(CanonicalTransform.Normalize(written))];
+        var rules = ImageUrlRules.Default with { CropsBeforeRotation = cropsBeforeRotation };
+        return new(options, FindDifferences(equivalent, options, rules));
     }
 
     // Replaces the parameters that URLs express in another way, and applies the defaults in which URLs differ.
@@ -62,11 +64,11 @@ public static class UrlOptionWriter
         return mark with { Gravity = gravity, Margin = 0, ScalePercent = 0, Size = mark.Size ?? new(scale, scale) };
     }
 
-    private static string[] FindDifferences(Transform expected, string[] options)
+    private static string[] FindDifferences(Transform expected, string[] options, ImageUrlRules rules)
     {
         // The format is left out of the comparison, because the URL's encoder options depend on the chosen format.
         var path = string.Concat(options.Where(option => option != UrlOptionSyntax.AutoFormat).Select(o => "/" + o));
-        var (url, error) = ImageUrlReader.Read($"/unsafe{path}/plain/local:///image", ImageUrlRules.Default);
+        var (url, error) = ImageUrlReader.Read($"/unsafe{path}/plain/local:///image", rules);
         if (url is null) return [error!.Option];
         ImageFormat[] formats = url.Format is { } named ? [named] : CommonFormats;
         var pairs = formats

@@ -73,7 +73,7 @@ public static class UrlSigner
             return null;
         }
         List<string> options = [];
-        error = AddTransform(request.Transform ?? "", options)
+        error = AddTransform(request.Transform ?? "", found.Rules, options)
             ?? AddOptions(request.Options ?? "", found.Rules, options);
         if (error is not null) return null;
         if (request.ExpiresAt is { } end)
@@ -83,11 +83,11 @@ public static class UrlSigner
         return at with { Target = $"{found.Mount.PathPrefix}/unsafe/{path}plain/{EscapeSource(request.Source!)}" };
     }
 
-    private static string? AddTransform(string query, List<string> options)
+    private static string? AddTransform(string query, ImageUrlRules rules, List<string> options)
     {
         var (transform, refusal) = TransformParser.Parse(query);
         if (transform is null) return refusal!.ToString();
-        var written = UrlOptionWriter.Write(transform);
+        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation);
         options.AddRange(written.Options);
         return written.Unsupported.Count == 0
             ? null

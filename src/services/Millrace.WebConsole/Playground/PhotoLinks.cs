@@ -48,7 +48,7 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
 
         WrittenUrlOptions Write(Transform each)
         {
-            var written = UrlOptionWriter.Write(each);
+            var written = UrlOptionWriter.Write(each, session.CropsBeforeRotation);
             return written with { Options = [.. written.Options, .. extra] };
         }
     }
