@@ -88,8 +88,8 @@ public sealed record ImageServingOptions : IValidatableObject
     /// Origins allowed to read responses through CORS, for example <c>https://example.com</c>, or <c>*</c> for any
     /// origin. Also applies to POST conversions. The CORS header is sent with every response, because caches reuse the
     /// same response for image elements and scripts. With <c>--open</c>, pages of the listed origins can also change
-    /// stored data, which <c>*</c> does not allow. Default: none, so pages can display images but scripts cannot read
-    /// them.
+    /// stored data, which <c>*</c> allows only for loopback origins. Default: none, so pages can display images but
+    /// scripts cannot read them.
     /// </summary>
     public IReadOnlyList<string> AllowOrigins { get; init; } = [];
 

@@ -25,7 +25,10 @@ public sealed partial class BrowserOriginTests
     [InlineData("shop.example", "https://shop.example", "same-origin", true)]
     [InlineData("localhost:81", "https://other.example", "cross-site", false)]
     [InlineData("localhost:81", "https://shop.example.org", null, false)]
-    [InlineData("localhost:81", "http://localhost:82", "same-site", false)]
+    [InlineData("localhost:81", "http://localhost:3000", "same-site", true)]
+    [InlineData("localhost:81", "https://127.0.0.1:3000", "cross-site", true)]
+    [InlineData("localhost:81", "http://[::1]:3000", "cross-site", true)]
+    [InlineData("localhost:81", "http://localhost.example", "cross-site", false)]
     [InlineData("localhost:81", "null", null, false)]
     [InlineData("localhost:81", null, "cross-site", false)]
     [InlineData("rebound.example:81", "http://rebound.example:81", null, false)]
@@ -45,6 +48,17 @@ public sealed partial class BrowserOriginTests
         if (deletes) return;
         await response.ProblemAsync(403, Rejected);
         Assert.Contains("Pictures:AllowOrigins", await response.TextAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task LoopbackOrigin_WithoutTheWildcard_IsRejected()
+    {
+        await using var server = await JobServer.StartAsync(null, ("Pictures:AllowOrigins:0", "https://shop.example"));
+
+        using var response =
+            await server.SendAsync(HttpMethod.Put, Photo, FakeImages.Body(), ("Origin", "http://localhost:3000"));
+
+        await response.ProblemAsync(403, Rejected);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace Millrace.Edge.Http.Callers;
 /// Keeps other websites from changing the stored state of a server without API keys. CORS is not enough, because a
 /// browser sends some requests without a preflight, and DNS rebinding gives a page the origin of its target.
 /// </summary>
-/// <param name="listed">The origins whose pages are trusted. The wildcard matches none.</param>
+/// <param name="listed">The origins whose pages are trusted. The wildcard matches only loopback origins.</param>
 internal sealed class BrowserOriginCheck(IReadOnlyList<string> listed)
 {
     private static readonly Problem Rejected =
@@ -25,8 +25,14 @@ internal sealed class BrowserOriginCheck(IReadOnlyList<string> listed)
     {
         var (origin, site) = (request.Headers.Origin.ToString(), request.Headers["Sec-Fetch-Site"].ToString());
         var isBrowser = origin.Length > 0 || site.Length > 0;
-        var isListed = origin != "*" && listed.Contains(origin, StringComparer.OrdinalIgnoreCase);
-        return !isBrowser || isListed || IsOwnPage(request, origin, site) ? null : Rejected;
+        return !isBrowser || IsListed(origin) || IsOwnPage(request, origin, site) ? null : Rejected;
+    }
+
+    private bool IsListed(string origin)
+    {
+        if (!Uri.TryCreate(origin, UriKind.Absolute, out var url)) return false;
+        if (listed.Contains(origin, StringComparer.OrdinalIgnoreCase)) return true;
+        return listed.Contains("*") && LocalClient.IsLocalName(url.Host);
     }
 
     // A page's referrer policy can hide its origin.

@@ -53,7 +53,7 @@ public static class ProblemKinds
 
     public static ProblemKind OriginNotAllowed { get; } = new(403, "origin-not-allowed",
         "Pages of this origin cannot change data on a server without API keys",
-        "Add the page's origin to Pictures:AllowOrigins (* is not enough), or use a signed upload URL.");
+        "Add the page's origin to Pictures:AllowOrigins (* admits only loopback origins), or use a signed upload URL.");
 
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
