@@ -79,6 +79,21 @@ public sealed class NameFormTests(ShopServer server) : IDisposable
     }
 
     [Fact]
+    public async Task DecomposedSpelling_OfAComposedName_IsListed_ButDoesNotMatchWithExactNames()
+    {
+        await _shop.StoreAsync($"{Composed}/a.jpg");
+        _shop.Write("local/b.jpg");
+
+        Assert.Contains("a.jpg", await _shop.RunAsync(0, "list", "--prefix", $"{Decomposed}/"));
+        await _shop.RunAsync(1, "delete", $"{Decomposed}/a.jpg", "--exact-names");
+        await _shop.RunAsync(1, "rename", $"{Decomposed}/", "other/", "--exact-names");
+        Assert.Empty(await _shop.RunAsync(0, "delete", "--prefix", $"{Decomposed}/", "--exact-names", "--dry-run"));
+        await _shop.RunAsync(0, "import", Local, "--prefix", Decomposed, "--delete", "--exact-names");
+
+        await _shop.AssertStoredAsync($"{Composed}/a.jpg", $"{Decomposed}/b.jpg");
+    }
+
+    [Fact]
     public async Task DeletePrefix_UsesTheOtherFormOnlyIfTheGivenOneMatchesNothing()
     {
         await _shop.StoreAsync($"{Composed}/a.jpg", $"{Decomposed}/a.jpg");

@@ -40,6 +40,7 @@ internal static class DeleteCommand
             return ExitCode.Done;
         }
         var path = await call.Names.ResolveAsync(given) ?? given;
+        await call.Names.RejectFallbackAsync(path);
         await call.Originals.DeleteAsync(path, call.Cancel);
         Console.Out.WriteLine($"Deleted {path}.");
         return ExitCode.Done;
@@ -56,7 +57,7 @@ internal static class DeleteCommand
         }
         if (call.IsDryRun)
         {
-            await foreach (var each in call.Originals.ListAsync(prefix, call.Cancel))
+            await foreach (var each in call.Names.ListExactAsync(prefix, call.Cancel))
                 call.PrintIfDryRun("delete", each.Path);
             return ExitCode.Done;
         }
@@ -111,14 +112,14 @@ internal static class DeleteCommand
         var name = given[(given.LastIndexOf('/') + 1)..];
         var folders = await call.Names.GetSpellingsAsync(given[..^name.Length]);
         return await folders.SelectMany(folder => new[] { folder + name, folder + call.Names.Normalize(name) })
-            .ToAsyncEnumerable().Where((prefix, cancel) => call.Originals.ListAsync(prefix, cancel).AnyAsync(cancel))
+            .ToAsyncEnumerable().Where((prefix, cancel) => call.Names.ListExactAsync(prefix, cancel).AnyAsync(cancel))
             .FirstOrDefaultAsync(call.Cancel) ?? given;
     }
 
     // A prefix that matches only files, such as IMG_, was not meant as a folder.
     private static async Task<List<string>> ListOthersAsync(OriginalsConnection call, string prefix)
     {
-        var entries = await call.Originals.ListAsync(prefix, call.Cancel)
+        var entries = await call.Names.ListExactAsync(prefix, call.Cancel)
             .Select(each =>
                 each.Path.IndexOf('/', prefix.Length) is >= 0 and var end ? each.Path[..(end + 1)] : each.Path)
             .Distinct().ToListAsync(call.Cancel);

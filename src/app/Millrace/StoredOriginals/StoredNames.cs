@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Millrace.Client;
+using Millrace.Connections;
 using Millrace.Core.Originals;
 
 namespace Millrace.StoredOriginals;
@@ -26,10 +27,23 @@ internal sealed class StoredNames(OriginalsClient originals, bool isExact, Cance
         var found = new List<(Original, string)>();
         foreach (var spelling in await GetSpellingsAsync(folder))
         {
-            await foreach (var original in originals.ListAsync(spelling, cancel))
+            await foreach (var original in ListExactAsync(spelling, cancel))
                 found.Add((original, original.Path[spelling.Length..]));
         }
         return found;
+    }
+
+    /// <summary>Lists the originals under one spelling of a prefix, whereas the server falls back to another.</summary>
+    public IAsyncEnumerable<Original> ListExactAsync(string prefix, CancellationToken token) =>
+        originals.ListAsync(prefix, token).TakeWhile(each => each.Path.StartsWith(prefix, StringComparison.Ordinal));
+
+    /// <summary>With exact names, rejects a path in whose place the server would use the composed form.</summary>
+    /// <exception cref="RequestRejectedException">No original has exactly this path.</exception>
+    public async Task RejectFallbackAsync(string path)
+    {
+        if (!isExact || OriginalPath.Normalize(path) == path) return;
+        if (await originals.FindAsync(path, cancel) is null)
+            throw new RequestRejectedException($"No original has exactly the path '{path}'.");
     }
 
     /// <summary>Returns the original that has a path in any form, preferably the given one.</summary>
@@ -78,5 +92,5 @@ internal sealed class StoredNames(OriginalsClient originals, bool isExact, Cance
     }
 
     private ValueTask<bool> HasAsync(string prefix, CancellationToken token) =>
-        originals.ListAsync(prefix, token).AnyAsync(token);
+        ListExactAsync(prefix, token).AnyAsync(token);
 }

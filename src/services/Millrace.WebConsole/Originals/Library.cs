@@ -23,7 +23,7 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     public async Task<OriginalDto?> FindAsync(string path)
     {
         // A path sorts before all longer paths that start with it, so one entry is enough.
-        var page = await ListAsync(OriginalPaths.GetListPath(path, 1));
+        var page = await ListAsync(path, 1);
         return page.Originals.FirstOrDefault(each => each.Path == path)
             ?? (await FindSpellingsAsync([OriginalPath.Normalize(path)])).FirstOrDefault();
     }
@@ -31,8 +31,9 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     /// <summary>Lists a folder, or the files in and below it whose names contain a text.</summary>
     /// <param name="index">The position of an entry that the listing must contain.</param>
     public Task<Listing> BrowseAsync(string folder, string search = "", int index = 0) => Listing.ReadAsync(
-        (cursor, limit) => ListAsync(OriginalPaths.GetListPath(folder, Math.Min(limit, PageSize), cursor)
-            + (search.Length == 0 ? "&delimiter=/" : "&search=" + Uri.EscapeDataString(search))),
+        (cursor, limit) => ListAsync(
+            folder, Math.Min(limit, PageSize), cursor,
+            search.Length == 0 ? "&delimiter=/" : "&search=" + Uri.EscapeDataString(search)),
         index);
 
     /// <summary>Counts the originals in and below folders, up to a limit.</summary>
@@ -116,12 +117,18 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     {
         for (var cursor = ""; cursor is not null;)
         {
-            var path = OriginalPaths.GetListPath(prefix, PageSize, cursor);
-            var page = await ListAsync($"{path}&search={Uri.EscapeDataString(search)}");
+            var page = await ListAsync(prefix, PageSize, cursor, "&search=" + Uri.EscapeDataString(search));
             foreach (var original in page.Originals) yield return original;
             cursor = page.Next;
         }
     }
 
-    private Task<OriginalPageDto> ListAsync(string path) => _requests.GetAsync<OriginalPageDto>(path);
+    // For a prefix that matches nothing, the API lists its composed form, which is another folder in the console.
+    private async Task<OriginalPageDto> ListAsync(string prefix, int limit, string? cursor = null, string query = "")
+    {
+        var page = await _requests.GetAsync<OriginalPageDto>(OriginalPaths.GetListPath(prefix, limit, cursor) + query);
+        var paths = page.Originals.Select(original => original.Path).Concat(page.Folders ?? []);
+        var isExact = paths.All(path => path.StartsWith(prefix, StringComparison.Ordinal));
+        return isExact ? page : page with { Originals = [], Folders = [], Next = null };
+    }
 }

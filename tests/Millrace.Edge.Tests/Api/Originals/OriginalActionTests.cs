@@ -83,7 +83,6 @@ public sealed class OriginalActionTests : IDisposable
         Assert.Equal(1, (await server.ViewAsync(decomposed)).Version);
         Assert.Equal(etag, (await server.SendAsync("GET", "/v1/originals/" + decomposed)).Header("ETag"));
         Assert.Equal(etag, (await server.SendAsync("POST", "/v1/originals:copy", copy)).Header("ETag"));
-        Assert.Equal(404, (await server.SendAsync("DELETE", "/v1/originals/" + decomposed)).Status);
         Assert.Equal(200, (await server.PutAsync(decomposed, 2, ("If-Match", etag))).Status);
 
         Assert.Equal(201, (await server.PutAsync(decomposed, 3)).Status);

@@ -54,17 +54,24 @@ internal sealed class OriginalActionsEndpoint(
         if (request is not null && await library.FindAsync(caller.Tenant, move.Path, aborted) is { } moved
             && moved.Request == request)
         {
-            // Release 0.4 does not record the source of a move.
-            var isRetry = moved.RequestSource is null ? source is null : moved.RequestSource == from;
-            if (!isRetry) return Problem.Create(ProblemKinds.IdempotencyMismatch);
-            await OriginalResponse.SendAsync(context, moved, isNew: false);
-            return null;
+            return await RepeatMoveAsync(context, moved, from, hasSource: source is not null);
         }
+        source ??= await new PathFallback(library, caller.Tenant, aborted).FindSourceAsync(move);
         if (source is null) return Problem.Create(OriginalProblems.NotFound);
         using var admitted = gate.Enter(caller, Lane.Bulk, source.Bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var upload = OriginalUpload.From(source, move.Path, await library.ReadAsync(caller.Tenant, source, aborted));
         upload = upload with { MovedFrom = source, Request = request, RequestSource = from };
         return await writer.PutAsync(context, upload, move.Conditions, claim: null);
+    }
+
+    private static async Task<Problem?> RepeatMoveAsync(
+        HttpContext context, StoredOriginal moved, string? from, bool hasSource)
+    {
+        // Release 0.4 does not record the source of a move.
+        var isRetry = moved.RequestSource is null ? !hasSource : moved.RequestSource == from;
+        if (!isRetry) return Problem.Create(ProblemKinds.IdempotencyMismatch);
+        await OriginalResponse.SendAsync(context, moved, isNew: false);
+        return null;
     }
 }

@@ -23,23 +23,26 @@ internal sealed partial class OriginalEndpoint(
     private async Task<Problem?> HandlePutAsync(HttpContext context)
     {
         if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
-        path = await ResolveAsync(context, path, conditions);
+
+        // An ETag comes from a read, so it can refer to the NFC form of the path. Other uploads use the exact path.
+        if (conditions.IfMatch is not null) path = await CreateFallback(context).ResolveAsync(path);
         var text = (string?)context.Request.Query[UploadRules.RemoveLocationName] ?? bool.FalseString;
         return bool.TryParse(text, out var removes)
             ? await uploader.UploadAsync(context, new(path, conditions, new(RemoveLocation: removes)))
             : OriginalRequest.BadParameter(UploadRules.RemoveLocationName, "true or false");
     }
 
-    private async Task<Problem?> HandleDeleteAsync(HttpContext context) =>
-        OriginalRequest.Read(context, out var path, out var conditions)
-        ?? await writer.DeleteAsync(context, await ResolveAsync(context, path, conditions), conditions);
-
-    // An ETag comes from a read, so it can refer to the NFC form of the path. Other writes use the exact path.
-    private async Task<string> ResolveAsync(HttpContext context, string path, WriteConditions conditions)
+    private async Task<Problem?> HandleDeleteAsync(HttpContext context)
     {
-        if (conditions.IfMatch is null || OriginalPath.Normalize(path) == path) return path;
+        if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
+        path = await CreateFallback(context).ResolveDeletionAsync(path, conditions);
+        return await writer.DeleteAsync(context, path, conditions);
+    }
+
+    private PathFallback CreateFallback(HttpContext context)
+    {
         var caller = AuthenticatedCaller.From(context).Caller;
-        return (await libraries.Select(caller).ResolveAsync(caller.Tenant, path, context.RequestAborted))?.Path ?? path;
+        return new(libraries.Select(caller), caller.Tenant, context.RequestAborted);
     }
 
     private async Task<Problem?> HandleGetAsync(HttpContext context)

@@ -42,13 +42,24 @@ internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibra
             GroupsFolders = delimiter.Length > 0,
             Search = query["search"].ToString(),
         };
-        var page = await libraries.Select(caller).ListAsync(caller.Tenant, selection, context.RequestAborted);
+        var library = libraries.Select(caller);
+        if (!NeedsExactPrefix(context.Request, selection))
+        {
+            var fallback = new PathFallback(library, caller.Tenant, context.RequestAborted);
+            selection = selection with { Prefix = await fallback.ResolvePrefixAsync(selection.Prefix, after) };
+        }
+        var page = await library.ListAsync(caller.Tenant, selection, context.RequestAborted);
         await ApiJson.SendAsync(context, new OriginalPageDto(
             [.. page.Originals.Select(OriginalDto.From)], page.Next is { } next ? ToCursor(next) : null,
             page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax)
         { Folders = selection.GroupsFolders ? page.Folders : null });
         return null;
     }
+
+    // The commands of releases 0.4 and 0.5 send such requests, and cut the prefix off each path by its length. With
+    // paths in another form, their "import --delete" would delete originals that have a file.
+    private static bool NeedsExactPrefix(HttpRequest request, OriginalQuery selection) =>
+        request.Headers.UserAgent.Count == 0 && selection is { Limit: LimitMax, GroupsFolders: false };
 
     private static string ToCursor(string path) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(path));
 

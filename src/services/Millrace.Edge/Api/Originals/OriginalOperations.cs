@@ -105,7 +105,8 @@ internal static class OriginalOperations
     {
         Parameters =
         [
-            Query("prefix", "The text with which the paths must start. It does not have to end in a slash."),
+            Query("prefix", "The text with which the paths must start. It does not have to end in a slash. If no path "
+                + "starts with it, its composed Unicode form (NFC) is used."),
             Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
             Query("search", "Text that the file name must contain, in any case. A request examines at most "
                 + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
