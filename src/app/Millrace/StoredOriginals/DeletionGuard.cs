@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Millrace.Connections;
 using Millrace.Roles;
 
@@ -23,8 +24,15 @@ internal static class DeletionGuard
         if (count > total / 2) await ConfirmAsync(call, text);
     }
 
-    public static bool CanAsk(OriginalsConnection call) =>
-        !call.IsDryRun && !call.Parsed.GetValue(Yes) && !Console.IsInputRedirected && !Console.IsErrorRedirected;
+    public static bool CanAsk(OriginalsConnection call)
+    {
+        if (call.IsDryRun || call.Parsed.GetValue(Yes)) return false;
+        if (Console.IsInputRedirected || Console.IsErrorRedirected) return false;
+
+        // Redirected output indicates a script. The trash commands ask anyway, because they delete the last copy.
+        var isTrash = call.Parsed.CommandResult.Parent is CommandResult { Command.Name: "trash" };
+        return isTrash || !Console.IsOutputRedirected;
+    }
 
     /// <summary>On a terminal, states a consequence and asks whether to continue.</summary>
     /// <exception cref="RequestRejectedException">The user did not agree.</exception>
