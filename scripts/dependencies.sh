@@ -76,6 +76,8 @@ want_site() {
 }
 # The backup tests use a FUSE disk and the manual's recipe for restic.
 want_backup_tools() { want bindfs bindfs; want restic restic; }
+# This FAT driver needs no root, and provides a disk that ignores case.
+want_fat() { want fusefat fusefat; want /usr/sbin/mkfs.vfat dosfstools; }
 want_valgrind() { want valgrind valgrind; }
 want_native() { want gcc gcc libc6-dev; want '/usr/include/zlib.h' zlib1g-dev; }
 want_python() { want python3 python3; }
@@ -126,7 +128,7 @@ engines() {
   want_python; want_sandbox; want_native; want_valgrind; want_encoders; want_engines; want_postgres; want_swift; want_browser
   want_proxies; want_thumbor; want_clock; want_renderers; want_imagemagick; want curl curl; want openssl openssl; want pgrep procps
   want exiftool libimage-exiftool-perl; want exiv2 exiv2; want ffmpeg ffmpeg; want jq jq; want_linters
-  want_backup_tools
+  want_backup_tools; want_fat
   install_missing; install_hevc; fetch_swift; install_minio
 }
 

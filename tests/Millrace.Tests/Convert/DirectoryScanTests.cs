@@ -49,43 +49,95 @@ public sealed partial class DirectoryScanTests : IDisposable
     [Theory]
     [InlineData("out/a", "out")]
     [InlineData("in/linked", null)]
-    public async Task Convert_ReplacesAFileOutsideItsDirectoryOnlyWithFollowLinks(string link, string? output)
+    public async Task Convert_ReplacesAFileBehindALink_AndWarnsWithoutFollowLinks(string link, string? output)
     {
         var outside = _folder.Write("private/photo.jpg", Photo);
         Directory.CreateDirectory(_folder["out"]);
         File.CreateSymbolicLink(_folder[link], "../private");
-        string[] arguments = [_folder["in"], output is null ? "--in-place" : _folder[output]];
+        string[] convert = ["convert", _folder["in"], output is null ? "--in-place" : _folder[output], "--width", "50"];
 
-        Assert.Equal(2, await ConvertAsync(arguments));
-        Assert.Equal(Photo, File.ReadAllBytes(outside));
-        Assert.Equal(0, await ConvertAsync([.. arguments, "--follow-links"]));
+        var warned = await MillraceProcess.RunAsync(convert);
+        var silent = await MillraceProcess.RunAsync([.. convert, "--follow-links"]);
+
+        Assert.Equal((0, 0), (warned.ExitCode, silent.ExitCode));
         Assert.NotEqual(Photo, File.ReadAllBytes(outside));
+        Assert.Contains(outside, warned.Errors);
+        Assert.DoesNotContain(outside, silent.Errors);
     }
 
     [Theory]
-    [InlineData("objects.db")]
-    [InlineData("backup.lock")]
-    public async Task ConvertInPlace_LeavesAStoreOrBackupAlone(string marker)
+    [InlineData("convert")]
+    [InlineData("jobs")]
+    public async Task LinkFromTheOutputToAnInput_IsRejected(string command)
+    {
+        Directory.CreateDirectory(_folder["out"]);
+        File.CreateSymbolicLink(_folder["out/a"], "../in/a");
+
+        Assert.Equal(2, (await MillraceProcess.RunAsync([.. GetArguments(command), "--follow-links"])).ExitCode);
+
+        Assert.Equal(Photo, File.ReadAllBytes(_folder["in/a/photo.jpg"]));
+    }
+
+    [Theory]
+    [InlineData("convert")]
+    [InlineData("jobs")]
+    public async Task LinkThatGivesTwoImagesOneResult_IsRejected(string command)
+    {
+        _folder.Write("in/b/photo.jpg", Photo);
+        Directory.CreateDirectory(_folder["out/a"]);
+        File.CreateSymbolicLink(_folder["out/b"], "a");
+        string[] patience = command == "jobs" ? ["--patience", "1"] : [];
+
+        Assert.Equal(2, (await MillraceProcess.RunAsync([.. GetArguments(command), .. patience])).ExitCode);
+    }
+
+    [Fact]
+    public async Task Convert_WithASecondNameOfADirectory_WritesEachResultOnce()
+    {
+        File.CreateSymbolicLink(_folder["in/latest"], "a");
+        Directory.CreateDirectory(_folder["mirror/a"]);
+        File.CreateSymbolicLink(_folder["mirror/latest"], "a");
+
+        Assert.Equal(0, await ConvertAsync(_folder["in"], _folder["out"]));
+        Assert.Equal(0, await ConvertAsync(_folder["in"], _folder["mirror"]));
+        Assert.Equal(0, await ConvertAsync(_folder["in"], "--in-place"));
+
+        Assert.All(
+            ["out/latest/photo.jpg", "mirror/a/photo.jpg", "in/a/photo.jpg"],
+            file => Assert.Equal(File.ReadAllBytes(_folder["out/a/photo.jpg"]), File.ReadAllBytes(_folder[file])));
+    }
+
+    [Theory]
+    [InlineData("convert")]
+    [InlineData("import")]
+    [InlineData("jobs")]
+    public async Task Links_ThatRepeatADirectoryTooOften_AreAnError(string command)
+    {
+        for (var level = 0; level < 30; level++)
+        {
+            Directory.CreateDirectory(_folder[$"in/{level}"]);
+            foreach (var name in "xy") File.CreateSymbolicLink(_folder[$"in/{level}/{name}"], $"../{level + 1}");
+        }
+        string[] patience = command == "jobs" ? ["--patience", "1"] : [];
+
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync([.. GetArguments(command), .. patience]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("1000 times", errors);
+    }
+
+    [Theory]
+    [InlineData("objects.db", "contents/ab/abcd")]
+    [InlineData("backup.lock", "contents/ab/abcd")]
+    [InlineData("backup.lock", "snapshots/1/objects/objects.db")]
+    public async Task ConvertInPlace_LeavesAStoreOrBackupAlone(string marker, string file)
     {
         _folder.Write("in/own/" + marker, []);
-        var stored = _folder.Write("in/own/contents/ab/abcd", Photo);
+        var stored = _folder.Write("in/own/" + file, Photo);
 
         Assert.Equal(0, await ConvertAsync(_folder["in"], "--in-place"));
 
         Assert.Equal(Photo, File.ReadAllBytes(stored));
-    }
-
-    [Fact]
-    public async Task LinkOutOfTheOutput_ReceivesNewFiles_ButJobsDoNotReplaceThem()
-    {
-        Directory.CreateDirectory(_folder["out"]);
-        File.CreateSymbolicLink(_folder["out/a"], Directory.CreateDirectory(_folder["private"]).FullName);
-        Assert.Equal(0, await ConvertAsync(_folder["in"], _folder["out"]));
-
-        var (exitCode, _, errors) = await MillraceProcess.RunAsync([.. GetArguments("jobs"), "--patience", "1"]);
-
-        Assert.Equal(2, exitCode);
-        Assert.Contains("--follow-links", errors);
     }
 
     [Fact]

@@ -40,6 +40,24 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
+    public async Task Submit_ReplacesAResultBehindALink_AndWarns()
+    {
+        var photo = TestFiles.Photo(Photos[0]);
+        _folder.Write("in/2026/a.jpg", photo);
+        var outside = _folder.Write("disk/a.webp", [1]);
+        Directory.CreateDirectory(_folder["out"]);
+        File.CreateSymbolicLink(_folder["in/latest"], "2026");
+        File.CreateSymbolicLink(_folder["out/2026"], "../disk");
+        File.CreateSymbolicLink(_folder["out/latest"], "2026");
+
+        var (exitCode, errors) = await SubmitAsync("--watch", "--transform", Query);
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Contains(outside, errors, StringComparison.Ordinal);
+        Assert.Equal(await Service.ConvertToBytesAsync(photo, Query), File.ReadAllBytes(outside));
+    }
+
+    [Fact]
     public async Task Submit_WithTwoTransforms_WritesAFileForEach()
     {
         _folder.Write("in/a.jpg", TestFiles.Photo(Photos[0]));

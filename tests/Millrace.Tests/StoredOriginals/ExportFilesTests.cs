@@ -39,20 +39,22 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
     }
 
     [Fact]
-    public async Task Export_WritesOutsideTheDirectoryOnlyWithFollowLinks()
+    public async Task Export_WritesThroughALinkedDirectory_AndWarnsAboutReplacedFiles()
     {
-        await _shop.StoreAsync("sub/a.jpg", "b.jpg", "c.jpg");
+        await _shop.StoreAsync("sub/a.jpg", "sub/new.jpg", "b.jpg", "c.jpg");
         _shop.Write("private/a.jpg", "private/b.jpg", "private/c.jpg");
         _shop.Link("out/sub", "../private");
         _shop.Link("out/b.jpg", "../private/b.jpg");
         _shop.Link("out/.c.jpg.part", "../private/c.jpg");
 
-        var output = await _shop.RunAsync(1, "export", Out);
+        var output = await _shop.RunAsync(0, "export", Out, "--delete");
 
-        Assert.Contains("--follow-links", output);
-        Assert.All(
-            ["private/a.jpg", "private/b.jpg", "private/c.jpg"], file => Assert.Equal(Shop.Image(file), Read(file)));
-        await _shop.RunAsync(0, "export", Out, "--follow-links");
+        Assert.Contains(_shop.Disk["private/a.jpg"], output);
+        Assert.DoesNotContain("new.jpg", output);
+        Assert.All(["a.jpg", "new.jpg"], file => Assert.Equal(Shop.Image("sub/" + file), Read("private/" + file)));
+        Assert.All(["private/b.jpg", "private/c.jpg"], file => Assert.Equal(Shop.Image(file), Read(file)));
+        _shop.Write("private/a.jpg");
+        Assert.DoesNotContain("warning", await _shop.RunAsync(0, "export", Out, "--follow-links"));
         Assert.Equal(Shop.Image("sub/a.jpg"), Read("private/a.jpg"));
     }
 

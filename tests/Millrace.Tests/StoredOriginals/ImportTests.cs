@@ -10,23 +10,71 @@ public sealed class ImportTests(ShopServer server) : IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Theory]
-    [InlineData("mount point")]
-    [InlineData("mount point with a marker")]
-    [InlineData("dangling link")]
-    public async Task Delete_WhenADiskIsMissing_UploadsButDeletesOnlyWithForce(string kind)
+    [InlineData("old mount point", 0)]
+    [InlineData("new mount point", 0)]
+    [InlineData(".keep", 0)]
+    [InlineData("NOT_MOUNTED", 1)]
+    [InlineData("dangling link", 1)]
+    public async Task Delete_WhenADiskIsMissing_SparesOnlyItsOriginalsUnlessForced(string kind, int forcedExitCode)
     {
-        await _shop.StoreAsync("nas/2026/a.jpg", "old.jpg");
+        var hasNote = kind is ".keep" or "NOT_MOUNTED";
+        if (hasNote || kind == "old mount point") Directory.CreateDirectory(_shop.Disk["in/nas"]);
+        await _shop.StoreAsync("nas/2026/a.jpg", "nas-old/b.jpg", "old.jpg");
         _shop.Write("in/new.jpg");
+        if (hasNote) _shop.Disk.Write("in/nas/" + kind, []);
         if (kind == "dangling link") _shop.Link("in/nas", _shop.Disk["gone"]);
-        else Directory.CreateDirectory(_shop.Disk["in/nas"]);
-        if (kind == "mount point with a marker") _shop.Disk.Write("in/nas/.keep", []);
+        if (kind == "new mount point") Directory.CreateDirectory(_shop.Disk["in/nas"]);
 
         var output = await _shop.RunAsync(1, "import", In, "--delete");
 
-        await _shop.AssertStoredAsync("nas/2026/a.jpg", "new.jpg", "old.jpg");
+        await _shop.AssertStoredAsync("nas/2026/a.jpg", "new.jpg");
         Assert.Contains("--force", output);
-        await _shop.RunAsync(kind == "dangling link" ? 1 : 0, "import", In, "--delete", "--force");
+        await _shop.RunAsync(forcedExitCode, "import", In, "--delete", "--force");
         await _shop.AssertStoredAsync("new.jpg");
+    }
+
+    [Theory]
+    [InlineData("in/2026/june/b.jpg")]
+    [InlineData("in/2026/june")]
+    public async Task Delete_AfterAFoldersLastImageWasRemoved_DeletesItsOriginal(string removed)
+    {
+        _shop.Write("in/a.jpg", "in/2026/june/b.jpg");
+        _shop.Link("in/latest", "2026");
+        await _shop.RunAsync(0, "import", In);
+        File.Delete(_shop.Disk["in/2026/june/b.jpg"]);
+        if (Directory.Exists(_shop.Disk[removed])) Directory.Delete(_shop.Disk[removed]);
+
+        await _shop.RunAsync(0, "import", In, "--delete");
+
+        await _shop.AssertStoredAsync("a.jpg");
+    }
+
+    [Fact]
+    public async Task Delete_WithRedirectedOutput_DoesNotAsk_ButTheTrashDoes()
+    {
+        await _shop.StoreAsync("a.jpg", "shoes/b.jpg");
+        _shop.Write("in/shoes/c.jpg", "in/shoes-old/d.jpg");
+
+        await RunAsync(0, "import", In, "--delete");
+        await _shop.AssertStoredAsync("shoes/c.jpg", "shoes-old/d.jpg");
+        await RunAsync(0, "delete", "--prefix", "shoes");
+        await _shop.AssertStoredAsync();
+        await RunAsync(1, "trash", "empty");
+
+        Task RunAsync(int exitCode, params string[] arguments) =>
+            Shop.RunScriptOnTerminalAsync(exitCode, "n", _shop.FormatCommand(arguments) + " >/dev/null");
+    }
+
+    [Fact]
+    public async Task Import_OfAPhotoFolderWithTheNameOfABackupsFile_UploadsItsImages()
+    {
+        _shop.Write("in/a.jpg", "in/trip/b.jpg", "in/trip/snapshots/c.jpg");
+        _shop.Disk.Write("in/trip/backup.lock", []);
+        _shop.Disk.Write("in/objects.db", []);
+
+        Assert.Contains("2 failed", await _shop.RunAsync(1, "import", In));
+
+        await _shop.AssertStoredAsync("a.jpg", "trip/b.jpg", "trip/snapshots/c.jpg");
     }
 
     [Fact]
@@ -71,7 +119,7 @@ public sealed class ImportTests(ShopServer server) : IDisposable
     }
 
     [Fact]
-    public async Task Import_WithLinks_ReadsEachDirectoryOnceUnderItsOwnName()
+    public async Task Import_WithLinks_SkipsOnlyCycles_WhichDoNotPreventDeletions()
     {
         await _shop.StoreAsync("old.jpg");
         _shop.Write("in/z/photo.jpg", "elsewhere/linked.jpg", "sibling.jpg");
@@ -79,10 +127,9 @@ public sealed class ImportTests(ShopServer server) : IDisposable
         _shop.Link("in/latest", "z");
         _shop.Link("in/more", "../elsewhere");
 
-        await _shop.RunAsync(0, "import", In);
-        await _shop.RunAsync(1, "import", In, "--delete");
+        await _shop.RunAsync(0, "import", In, "--delete");
 
-        await _shop.AssertStoredAsync("more/linked.jpg", "old.jpg", "z/photo.jpg");
+        await _shop.AssertStoredAsync("latest/photo.jpg", "more/linked.jpg", "z/photo.jpg");
     }
 
     [Fact]

@@ -34,7 +34,9 @@ internal sealed class ModelHistory(ModelWorld world, Random random)
         var prefix = await PickFolderAsync();
         Write($"outside/{_images}.png");
         Write($"export/stale/{_images}.png");
-        Link(Pick(["export/latest", "export/x", "export/y"]), Pick(["stale", "../outside", "../photos", "."]));
+        Link(Pick(["export/x", "export/y"]), Pick(["stale", "."]));
+        // An export writes through links, so those that leave its directory have names that no original uses.
+        Link(Pick(["export/latest", "export/elsewhere"]), Pick(["../outside", "../photos"]));
         var (_, after, isDone) = await RunAsync(
             ["originals", "export", world.Disk["export"], "--prefix", prefix, "--delete"], _ => false, IsIn("export/"));
         foreach (var (path, hash) in after.Live.Where(each => isDone && IsIn(prefix)(each.Key)))

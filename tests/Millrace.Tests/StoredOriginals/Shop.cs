@@ -99,12 +99,17 @@ internal sealed class Shop : IDisposable
     }
 
     /// <summary>Runs a command on a terminal, at which the user types an answer.</summary>
-    public async Task<string> RunOnTerminalAsync(int exitCode, string answer, params string[] arguments)
+    public Task<string> RunOnTerminalAsync(int exitCode, string answer, params string[] arguments) =>
+        RunScriptOnTerminalAsync(exitCode, answer, FormatCommand(arguments));
+
+    public static async Task<string> RunScriptOnTerminalAsync(int exitCode, string answer, string script) => Check(
+        exitCode, await ChildProcess.RunAsync(new("script", ["-qec", script, "/dev/null"]), input: answer + "\n"));
+
+    /// <summary>Returns a command as a line for a shell.</summary>
+    public string FormatCommand(params string[] arguments)
     {
         string[] words = [TestFiles.Executable, "originals", .. arguments, .. _connection];
-        var line = string.Join(' ', words.Select(word => $"'{word}'"));
-        return Check(
-            exitCode, await ChildProcess.RunAsync(new("script", ["-qec", line, "/dev/null"]), input: answer + "\n"));
+        return string.Join(' ', words.Select(word => $"'{word}'"));
     }
 
     public void Dispose()

@@ -38,6 +38,7 @@ internal static class Conversion
             await using var services = Compose(arguments, [.. work.Items.Select(item => item.Input).Distinct()]);
             var pool = services.GetRequiredService<KernelPool>();
             await pool.StartAsync(cancellationToken);
+            work.Target?.PrintWarning();
             var report = await ConvertAllAsync(pool, work, watermark, cancellationToken);
             await pool.StopAsync(CancellationToken.None);
             report.Print();

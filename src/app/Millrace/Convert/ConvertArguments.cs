@@ -21,7 +21,7 @@ internal sealed record ConvertArguments
     /// <summary>Whether to skip images whose output file exists and is at least as recent as the input.</summary>
     public bool Continue { get; init; }
 
-    /// <summary>Whether to write through links that lead out of the output directory.</summary>
+    /// <summary>Whether to omit the warning about files that are replaced outside the output directory.</summary>
     public bool FollowLinks { get; init; }
 
     public required IReadOnlyList<KeyValuePair<string, string>> Query { get; init; }

@@ -9,12 +9,11 @@ namespace Millrace.Convert;
 /// </summary>
 /// <param name="Images">Files that have an image signature or an image file extension.</param>
 /// <param name="Others">All other files.</param>
-/// <param name="Repeated">Links to an ancestor, or to a directory that was read under another name.</param>
+/// <param name="Cycles">Links to a directory that contains them.</param>
 /// <param name="Unreachable">Dangling links and other entries that cannot be examined.</param>
-/// <param name="Empty">Directories without any image or other file, which is how an unmounted disk looks.</param>
 internal sealed record DirectoryContent(
-    IReadOnlyList<string> Images, IReadOnlyList<string> Others, IReadOnlyList<string> Repeated,
-    IReadOnlyList<string> Unreachable, IReadOnlyList<string> Empty)
+    IReadOnlyList<string> Images, IReadOnlyList<string> Others, IReadOnlyList<string> Cycles,
+    IReadOnlyList<string> Unreachable)
 {
     // macOS stores the metadata of photo.jpg in a companion file named ._photo.jpg.
     private const string Companion = "._";
@@ -25,6 +24,12 @@ internal sealed record DirectoryContent(
 
     /// <inheritdoc cref="DirectoryWalk.Own"/>
     public IReadOnlyList<string> Own { get; private init; } = [];
+
+    /// <inheritdoc cref="DirectoryWalk.Directories"/>
+    public IReadOnlyList<string> Directories { get; private init; } = [];
+
+    /// <summary>The files that are ignored.</summary>
+    public IReadOnlyList<string> Ignored { get; private init; } = [];
 
     /// <summary>The number of skipped files that count as failed.</summary>
     public int Failed => Others.Count + Unreachable.Count(path => !IsIgnored(path));
@@ -48,15 +53,11 @@ internal sealed record DirectoryContent(
         var files = walk.Files.OrderBy(file => file.Path, StringComparer.Ordinal)
             .ToLookup(file => file.Kind == FileKind.Regular && IsImage(file.Path), file => file.Path);
         List<string> others = [.. files[false].Where(path => !IsIgnored(path))];
-        var used = new HashSet<string>();
-        foreach (var file in files[true].Concat(others))
-        {
-            var folder = Path.GetDirectoryName(file);
-            while (folder is not null && used.Add(folder)) folder = Path.GetDirectoryName(folder);
-        }
-        return new([.. files[true]], others, walk.Repeated, walk.Unreachable, [.. walk.Directories.Except(used)])
+        return new([.. files[true]], others, walk.Cycles, walk.Unreachable)
         {
             Own = walk.Own,
+            Directories = walk.Directories,
+            Ignored = [.. files[false].Where(IsIgnored)],
         };
     }
 
@@ -69,7 +70,7 @@ internal sealed record DirectoryContent(
     {
         Print("files that are not images", Others);
         Print("dangling links and unreadable entries", Unreachable);
-        Print("links to a parent directory, or to a directory that was already read", Repeated);
+        Print("links to a parent directory", Cycles);
         Print("Millrace's own stores and backups", Own);
 
         static void Print(string kind, IReadOnlyList<string> paths)

@@ -102,7 +102,10 @@ internal static class ImageFile
     {
         using var file = new FileStream(part, FileMode.Open, FileAccess.ReadWrite);
         file.Flush(flushToDisk: true);
+        if (OperatingSystem.IsWindows()) return;
         // Set the permissions last, because a read-only file cannot be opened for flushing.
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(part, File.GetUnixFileMode(path));
+        var mode = File.GetUnixFileMode(path);
+        // On a FAT disk, all files have the same permissions, and an attempt to set them can fail.
+        if (mode != File.GetUnixFileMode(part)) File.SetUnixFileMode(part, mode);
     }
 }

@@ -1,18 +1,21 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Runtime.InteropServices;
 
 namespace Millrace.Convert;
 
-/// <summary>A directory that a command writes into. Detects the links that lead out of it. Not thread-safe.</summary>
-internal sealed partial class TargetDirectory(string root)
+/// <summary>A directory that a command writes into. Detects the links that lead out of it. Thread-safe.</summary>
+/// <param name="expectsLinks">Whether the user has passed <see cref="FollowLinks"/>.</param>
+internal sealed partial class TargetDirectory(string root, bool expectsLinks)
 {
     private const int PathBytesMax = 4096; // PATH_MAX
 
-    private readonly Dictionary<string, string> _resolved = [];
+    private readonly ConcurrentDictionary<string, string> _resolved = [];
+    private readonly ConcurrentBag<string> _replacedOutside = [];
 
     public static Option<bool> FollowLinks { get; } = new("--follow-links")
     {
-        Description = "Allow changing files outside the output directory through symbolic links.",
+        Description = "Do not warn when a file outside the output directory is replaced through a symbolic link.",
     };
 
     /// <summary>
@@ -22,18 +25,40 @@ internal sealed partial class TargetDirectory(string root)
     public string Resolve(string file) =>
         Path.Join(ResolveDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!), Path.GetFileName(file));
 
-    /// <summary>Returns an error message if writing to a path would change a file outside the directory.</summary>
-    public string? FindEscapeError(string file)
+    /// <summary>Keeps one item for each output file. Links can give an input and its output several names.</summary>
+    /// <exception cref="InvalidDataException">Two different inputs have the same output file.</exception>
+    public List<T> RemoveRepeats<T>(IEnumerable<T> items, Func<T, string> getInput, Func<T, string> getOutput)
     {
-        var inside = ResolveDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root))).TrimEnd('/') + "/";
-        return Resolve(file) is var real && real.StartsWith(inside, StringComparison.Ordinal)
-            ? null
-            : $"A link leads to '{real}', which is outside '{root}'. To write there, add {FollowLinks.Name}.";
+        var files = items.GroupBy(item => Resolve(getOutput(item))).ToList();
+        foreach (var file in files)
+        {
+            var first = getInput(file.First());
+            if (file.Skip(1).Select(getInput).FirstOrDefault(input => !FileIdentity.AreSame(input, first)) is { } other)
+            {
+                throw new InvalidDataException(
+                    $"'{first}' and '{other}' would both be written to '{file.Key}'. Rename one of them.");
+            }
+        }
+        return files.ConvertAll(file => file.First());
     }
 
-    /// <summary>Returns an error message if any path leads to an existing file outside the directory.</summary>
-    public string? FindReplacementError(IEnumerable<string> files) =>
-        files.Where(File.Exists).Select(FindEscapeError).FirstOrDefault(error => error is not null);
+    /// <summary>Notes a path that is about to be written, for <see cref="PrintWarning"/>.</summary>
+    public void NoteWrite(string file)
+    {
+        if (expectsLinks || !File.Exists(file)) return;
+        var inside = ResolveDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root))).TrimEnd('/') + "/";
+        var real = Resolve(file);
+        if (!real.StartsWith(inside, StringComparison.Ordinal)) _replacedOutside.Add(real);
+    }
+
+    /// <summary>Prints to stderr the names of the files outside the directory that the writes replace.</summary>
+    public void PrintWarning()
+    {
+        if (_replacedOutside.IsEmpty) return;
+        var names = Report.ListNames([.. _replacedOutside.Order(StringComparer.Ordinal)]);
+        Console.Error.WriteLine($"millrace: warning: this command replaces files outside '{root}' through a link: "
+            + $"{names}. If that is intended, add {FollowLinks.Name} to hide this warning.");
+    }
 
     // A directory that does not exist yet is created in its resolved parent.
     private string ResolveDirectory(string directory)

@@ -18,6 +18,9 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     /// <summary>The scanned input directory, including skipped files. Null if the input is not a directory.</summary>
     public DirectoryContent? Content { get; private init; }
 
+    /// <summary>The output directory. Null if the input is not a directory.</summary>
+    public TargetDirectory? Target { get; private init; }
+
     /// <summary>The exit code to return if no conversion fails.</summary>
     public int Result => Content?.Result ?? ExitCode.Done;
 
@@ -45,7 +48,8 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         var list = Build(arguments, sizes[0].Transform).Expand(sizes);
         if (FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
         if (arguments.Continue) list = list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] };
-        return list.FindEscapeError(arguments) is { } escape ? FromError(escape) : list;
+        foreach (var item in list.Items) list.Target?.NoteWrite(item.Output);
+        return list;
     }
 
     private WorkList Expand(IReadOnlyList<OutputSize> sizes) => this with
@@ -53,11 +57,6 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         Items = [.. Items.SelectMany(item => sizes.Select(size => Resize(item, size)))],
         Collisions = [.. Collisions.SelectMany(item => sizes.Select(size => Resize(item, size)))],
     };
-
-    private string? FindEscapeError(ConvertArguments arguments) => Content is null || arguments.FollowLinks
-        ? null
-        : new TargetDirectory(arguments.Output ?? arguments.Input)
-            .FindReplacementError(Items.Select(item => item.Output));
 
     private static WorkItem Resize(WorkItem item, OutputSize size) =>
         new(item.Input, size.GetPath(item.Output), size.Transform);
@@ -83,7 +82,8 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     private static WorkList FromFile(ConvertArguments arguments, Transform transform)
     {
         var output = arguments.Output ?? arguments.Input;
-        if (arguments.InPlace && IsSame(output, arguments.Input)) output = GetInPlacePath(arguments.Input, transform);
+        if (arguments.InPlace && FileIdentity.AreSame(output, arguments.Input))
+            output = GetInPlacePath(arguments.Input, transform);
         else if (Directory.Exists(output))
             output = Path.Combine(output, GetOutputName(Path.GetFileName(arguments.Input), arguments.Input, transform));
         return new WorkList([new WorkItem(arguments.Input, output, transform)], null);
@@ -93,7 +93,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     {
         var root = NormalizePath(arguments.Input);
         var target = NormalizePath(arguments.Output ?? arguments.Input);
-        var isInPlace = arguments.InPlace && IsSame(root, target);
+        var isInPlace = arguments.InPlace && FileIdentity.AreSame(root, target);
         var content = DirectoryContent.Scan(root, target);
         var items = content.Images
             .Select(path => new WorkItem(path, isInPlace
@@ -102,12 +102,13 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
             .ToList();
         if (items.Count == 0) return FromError($"No images were found in '{arguments.Input}'.");
         IReadOnlyList<WorkItem> namesakes = isInPlace ? [] : ResolveCollisions(items);
-        var twice = items.GroupBy(item => item.Output).FirstOrDefault(group => group.Count() > 1);
-        return twice is null
-            ? new WorkList(items, null) { Content = content, Collisions = namesakes }
-            : FromError(
-                $"'{twice.First().Input}' and '{twice.Last().Input}' would both be written to '{twice.Key}'. "
-                + "Rename one of them.");
+        var directory = new TargetDirectory(target, arguments.FollowLinks);
+        return new WorkList(directory.RemoveRepeats(items, item => item.Input, item => item.Output), null)
+        {
+            Content = content,
+            Collisions = namesakes,
+            Target = directory,
+        };
     }
 
     // Resolves output name collisions, such as IMG_1.HEIC and IMG_1.JPG from a phone. The choice depends only on the
@@ -139,7 +140,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         {
             if (watermark.Find(item.Output) is { } mark)
                 return $"An output file would overwrite the watermark '{mark}'. Specify a different output.";
-            if (arguments.InPlace && !IsSame(item.Output, item.Input))
+            if (arguments.InPlace && !FileIdentity.AreSame(item.Output, item.Input))
             {
                 return $"'{item.Input}' would be written to '{item.Output}', but --in-place cannot change a file's "
                     + "location or format. Remove --in-place, or remove the output and --format.";
@@ -152,9 +153,6 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         }
         return null;
     }
-
-    private static bool IsSame(string path, string other) =>
-        FileIdentity.FromPath(path) is { } identity && identity == FileIdentity.FromPath(other);
 
     private static string NormalizePath(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 

@@ -22,9 +22,13 @@ internal sealed class Batch : IDisposable
     private readonly ServerConnection _server;
     private readonly BatchJournal _journal;
     private readonly Report _report;
+    private readonly TargetDirectory _target;
 
-    private Batch(BatchArguments arguments, IReadOnlyList<BatchTransform> transforms, int images, int skipped)
+    private Batch(
+        BatchArguments arguments, IReadOnlyList<BatchTransform> transforms, TargetDirectory target, int images,
+        int skipped)
     {
+        _target = target;
         (_arguments, _transforms) = (arguments, transforms);
         _journal = BatchJournal.Open(arguments.Output);
         _server = Connect(arguments);
@@ -50,8 +54,11 @@ internal sealed class Batch : IDisposable
             if (none is not null) return RoleHost.Fail(none);
             if (BatchDirectory.FindOverwriteError(arguments, images, transforms) is { } harm)
                 return RoleHost.Fail(harm);
-            using var batch = new Batch(arguments, transforms, images.Count, skipped);
+            var target = new TargetDirectory(arguments.Output, arguments.FollowLinks);
+            images = BatchDirectory.RemoveRepeats(arguments, images, transforms[0], target);
+            using var batch = new Batch(arguments, transforms, target, images.Count, skipped);
             var ended = await batch.RunAsync(images, cancellationToken);
+            target.PrintWarning();
             return ended == ExitCode.Done && skipped > 0 ? ExitCode.Failed : ended;
         });
 
@@ -132,7 +139,9 @@ internal sealed class Batch : IDisposable
         {
             var bytes = await Jobs.DownloadAsync(ended, result.Name, cancellationToken);
             var file = image.GetResultPath(result.Name, ImageFormats.FromMediaType(result.ContentType));
-            await ImageFile.WriteAsync(Path.Combine(_arguments.Output, file), bytes, cancellationToken);
+            var path = Path.Combine(_arguments.Output, file);
+            _target.NoteWrite(path);
+            await ImageFile.WriteAsync(path, bytes, cancellationToken);
             files.Add(file);
             bytesOut += bytes.Length;
         }

@@ -28,19 +28,24 @@ internal static class BatchDirectory
         static (IReadOnlyList<BatchImage>, int, string?) Refused(string reason) => ([], 0, reason);
     }
 
-    /// <summary>
-    /// Returns an error message if a result would overwrite an input file, or a file outside the output directory
-    /// through a link; otherwise, null.
-    /// </summary>
+    /// <inheritdoc cref="TargetDirectory.RemoveRepeats"/>
+    public static List<BatchImage> RemoveRepeats(
+        BatchArguments arguments, IReadOnlyList<BatchImage> images, BatchTransform transform, TargetDirectory target) =>
+        target.RemoveRepeats(
+            images, image => Path.Combine(arguments.Folder, image.Path),
+            image => Path.Combine(
+                arguments.Output, image.GetResultPath(transform.Name, transform.Transform.Format.Explicit)));
+
+    /// <summary>Returns an error message if a result would overwrite an input file; otherwise, null.</summary>
     public static string? FindOverwriteError(
         BatchArguments arguments, IReadOnlyList<BatchImage> images, IReadOnlyList<BatchTransform> transforms)
     {
         var originals = new InputFileSet(images.Select(image => Path.Combine(arguments.Folder, image.Path)));
         var results = images.SelectMany(image => transforms.SelectMany(transform => GetResultPaths(image, transform)))
             .Select(result => Path.Combine(arguments.Output, result));
-        if (results.Select(originals.Find).FirstOrDefault(original => original is not null) is { } lost)
-            return $"A result would overwrite '{lost}'. Specify a different --output directory.";
-        return arguments.FollowLinks ? null : new TargetDirectory(arguments.Output).FindReplacementError(results);
+        return results.Select(originals.Find).FirstOrDefault(original => original is not null) is { } lost
+            ? $"A result would overwrite '{lost}'. Specify a different --output directory."
+            : null;
     }
 
     // If the transform specifies no format, the server chooses one, so consider every possible extension.

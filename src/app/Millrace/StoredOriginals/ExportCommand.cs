@@ -29,9 +29,9 @@ internal static class ExportCommand
         var prefix = ToFolder(call.Parsed.GetValue(SyncRun.Prefix));
         var stored = await call.Names.ListAsync(prefix);
         if (stored.Count == 0) throw new InvalidDataException($"The folder '/{prefix}' has no originals.");
+        var target = new TargetDirectory(root, call.Parsed.GetValue(TargetDirectory.FollowLinks));
         var plan = await DirectoryContent.RunScanAsync(
-            () => new ExportPlan(root, stored, call.Names, call.Parsed.GetValue(TargetDirectory.FollowLinks)),
-            call.Cancel);
+            () => new ExportPlan(root, stored, call.Names, target), call.Cancel);
         List<string> extra = [];
         if (call.Parsed.GetValue(Delete) && Directory.Exists(root))
         {
@@ -40,17 +40,20 @@ internal static class ExportCommand
         }
         var result = await SyncRun.TransferAsync(
             call, plan.Items, item => item.Original.Path, "downloaded",
-            (item, cancel) => DownloadAsync(call, item, cancel));
+            (item, cancel) => DownloadAsync(call, item, target, cancel));
+        target.PrintWarning();
         return result != ExitCode.Done
             ? result
             : await SyncRun.DeleteAsync(call, extra, (file, cancel) => Task.Run(() => File.Delete(file), cancel));
     }
 
-    private static async Task<long?> DownloadAsync(OriginalsConnection call, ExportItem item, CancellationToken cancel)
+    private static async Task<long?> DownloadAsync(
+        OriginalsConnection call, ExportItem item, TargetDirectory target, CancellationToken cancel)
     {
         var (original, file) = (item.Original, item.File);
         if (item.IsDuplicate || await HasContentAsync(file, original, cancel)) return null;
         if (item.Error is { } error) throw new InvalidDataException(error);
+        target.NoteWrite(file);
         if (call.PrintIfDryRun("download", original.Path)) return original.Bytes;
         var bytes = await call.Patient.DownloadAsync(original.Path, cancel);
         if (SyncRun.Hash(bytes) != original.Sha256)

@@ -15,12 +15,15 @@ internal sealed class ExportPlan
     private readonly string _root;
     private readonly StoredNames _names;
     private readonly HashSet<string> _keys;
+    private readonly TargetDirectory _target;
 
     /// <param name="stored">The originals, with their paths relative to the exported folder.</param>
-    public ExportPlan(string root, List<(Original Original, string Name)> stored, StoredNames names, bool followsLinks)
+    public ExportPlan(
+        string root, List<(Original Original, string Name)> stored, StoredNames names, TargetDirectory target)
     {
         (_root, _names, _keys) = (root, names, [.. stored.Select(each => names.Normalize(each.Name))]);
-        var (local, target) = (new LocalNames(root, names), new TargetDirectory(root));
+        _target = target;
+        var local = new LocalNames(root, names);
         Items = [.. stored.Select(each => Locate(each.Original, each.Name))
             .GroupBy(item => item.File).SelectMany(group => group.Key == "" ? group : Share([.. group]))];
 
@@ -30,9 +33,10 @@ internal sealed class ExportPlan
             {
                 // The check keeps a faulty server from naming a file outside the directory.
                 var file = local.Resolve(OriginalsConnection.Check(name));
-                return new(original, target.Resolve(file), followsLinks ? null : target.FindEscapeError(file));
+                return new(original, target.Resolve(file));
             }
-            catch (Exception exception) when (exception is InvalidDataException or UnauthorizedAccessException)
+            catch (Exception exception)
+                when (exception is InvalidDataException or IOException or UnauthorizedAccessException)
             {
                 return new(original, "", exception.Message);
             }
@@ -44,13 +48,15 @@ internal sealed class ExportPlan
     /// <summary>Returns the images that belong to no original, and the number of all images.</summary>
     public (List<string> Extra, int Total) FindExtra()
     {
-        // Files are compared by identity, because a link or a case-insensitive disk gives a file several paths.
-        var exported = new InputFileSet(Items.Select(item => item.File));
+        // A file can have several paths, and some FUSE disks give it a new inode number over time, so both count.
+        var paths = Items.Select(item => item.File).ToHashSet();
+        var identities = new InputFileSet(paths);
 
         List<string> images = [.. DirectoryContent.Scan(_root, followsLinks: false).Images.Where(LooksExported)];
-        return (images.FindAll(file =>
-            exported.Find(file) is null && !_keys.Contains(_names.Normalize(Path.GetRelativePath(_root, file)))),
-            images.Count);
+        return (images.FindAll(file => !IsExported(file)), images.Count);
+
+        bool IsExported(string file) => paths.Contains(_target.Resolve(file)) || identities.Find(file) is not null
+            || _keys.Contains(_names.Normalize(Path.GetRelativePath(_root, file)));
     }
 
     // A RAW file cannot be stored. Hidden files, and images with names such as a.jpg.bak, belong to other programs.
@@ -59,14 +65,14 @@ internal sealed class ExportPlan
         && ImageFileExtensions.IsImage(extension) && !ImageFileExtensions.IsUnsupported(extension)
         && !Path.GetRelativePath(_root, file).Split('/').Any(name => name.StartsWith('.'));
 
-    // Links and Unicode forms can lead several originals to one file.
+    // Links, Unicode forms and a disk that ignores case can lead several originals to one file.
     private static IEnumerable<ExportItem> Share(List<ExportItem> items)
     {
         if (items.TrueForAll(item => item.Original.Sha256 == items[0].Original.Sha256))
             return items.Select((item, index) => item with { IsDuplicate = index > 0 });
         var error = $"The originals {Report.ListNames([.. items.Select(item => item.Original.Path)])} differ, but have "
-            + $"the same file, '{items[0].File}'. Remove the link, or add --exact-names if only their "
-            + "Unicode form differs.";
+            + $"the same file, '{items[0].File}'. Rename one of them, remove the link, or use a disk that respects "
+            + "case. If only their Unicode form differs, add --exact-names.";
         return items.Select(item => new ExportItem(item.Original, "", error));
     }
 }

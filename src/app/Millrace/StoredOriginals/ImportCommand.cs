@@ -16,13 +16,13 @@ internal sealed class ImportCommand(
 {
     private static readonly Option<bool> Delete = new("--delete")
     {
-        Description = "Afterward, delete the folder's originals that have no file. Skipped if an upload has failed, if "
-            + "a link was skipped, or if a directory that has originals is empty.",
+        Description = "Afterward, delete the folder's originals that have no file. Skipped if an upload has failed. "
+            + "The originals of a directory that may be an unmounted disk are kept.",
     };
 
     private static readonly Option<bool> Force = new("--force")
     {
-        Description = "Apply --delete despite skipped links and empty subdirectories.",
+        Description = "Apply --delete also to dangling links and to directories that may be unmounted disks.",
     };
 
     private static readonly Option<bool> Repair = new("--repair")
@@ -65,13 +65,16 @@ internal sealed class ImportCommand(
     private async Task<int> RunAsync()
     {
         var extra = call.Parsed.GetValue(Delete) ? FindExtra() : [];
-        var gaps = extra.Count == 0 || call.Parsed.GetValue(Force) ? [] : FindGaps();
+        var spared = extra.Count == 0 || call.Parsed.GetValue(Force)
+            ? []
+            : new ScanGaps(content, GetKey).FindSpared(extra);
+        var kept = spared.Values.SelectMany(originals => originals).Select(original => original.Path);
+        List<string> deleted = [.. extra.Select(each => each.Original.Path).Except(kept)];
 
         // The check precedes the uploads, because too many deletions suggest a wrong directory or folder.
-        if (gaps.Count == 0)
-            await DeletionGuard.CheckAsync(call, extra.Count, stored.Count, $"originals in '/{prefix}'");
+        await DeletionGuard.CheckAsync(call, deleted.Count, stored.Count, $"originals in '/{prefix}'");
         var undo = await DeletionUndo.StartAsync(call, prefix);
-        var result = await SyncAsync(extra, gaps);
+        var result = await SyncAsync(deleted, spared);
         if (!_retired.IsEmpty)
         {
             await undo.PrintAsync(
@@ -80,43 +83,28 @@ internal sealed class ImportCommand(
         return result;
     }
 
-    private async Task<int> SyncAsync(List<string> extra, List<string> gaps)
+    private async Task<int> SyncAsync(List<string> deleted, Dictionary<string, List<Original>> spared)
     {
         var result = await SyncRun.TransferAsync(
             call, content.Images, file => file, "uploaded", UploadAsync, content.Failed);
         if (result != ExitCode.Done) return result;
-        if (gaps.Count > 0)
-        {
-            return ServerConnection.Reject(
-                $"Nothing was deleted, because a disk may be missing or a link was skipped: {Report.ListNames(gaps)}. "
-                + $"Mount or remove these, or add --force to delete the {extra.Count} originals that have no file.");
-        }
-        return Math.Max(content.Result, await SyncRun.DeleteAsync(call, extra, DeleteAsync));
+        result = Math.Max(content.Result, await SyncRun.DeleteAsync(call, deleted, DeleteAsync));
+        if (spared.Count == 0) return result;
+        return ServerConnection.Reject(
+            $"Kept {spared.Values.Sum(originals => originals.Count)} originals that have no file, because a disk may "
+            + $"be missing at {Report.ListNames([.. spared.Keys])}. Mount the disk, or add --force to delete them.");
     }
 
-    // The second look also finds the files that the scan ignores, or that it reached under another name.
-    private List<string> FindExtra()
+    // The second look also finds the files that the scan ignores, and those behind a cycle.
+    private List<(Original Original, string Key)> FindExtra()
     {
         var files = content.Images.Concat(content.Others).Select(GetKey).ToHashSet();
         return [.. stored
             .Where(each => !files.Contains(call.Names.Normalize(each.Name))
                 && !call.Names.GetForms(each.Name).Any(name => IsFile(Path.Join(root, name))))
-            .Select(each => each.Original.Path)];
+            .Select(each => (each.Original, call.Names.Normalize(each.Name)))];
 
         static bool IsFile(string path) => FileIdentity.FromPath(path) is { Kind: not FileKind.Directory };
-    }
-
-    // Returns the places where the scan may have missed files.
-    private List<string> FindGaps()
-    {
-        var folders = new HashSet<string>();
-        foreach (var name in _originals.Select(group => group.Key))
-        {
-            var folder = Path.GetDirectoryName(name);
-            while (folder is not null && folders.Add(folder)) folder = Path.GetDirectoryName(folder);
-        }
-        var empty = content.Empty.Concat(content.Own).Where(path => folders.Contains(GetKey(path)));
-        return [.. content.Unreachable, .. empty, .. content.Repeated];
     }
 
     private string GetKey(string file) => call.Names.Normalize(Path.GetRelativePath(root, file));

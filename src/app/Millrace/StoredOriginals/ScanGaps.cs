@@ -1,0 +1,69 @@
+using Millrace.Client;
+using Millrace.Convert;
+
+namespace Millrace.StoredOriginals;
+
+/// <summary>
+/// Decides whether an original lacks its file because the file was deleted, or because the scan may have missed it. An
+/// unmounted disk looks like a dangling link, or like a directory without images.
+/// </summary>
+internal sealed class ScanGaps
+{
+    private readonly ILookup<string, string> _directories;
+    private readonly ILookup<string, string> _unread;
+    private readonly HashSet<string> _withImages;
+    private readonly HashSet<string> _withOtherFiles;
+
+    /// <param name="getKey">Returns the normalized name of a local path, relative to the root of the scan.</param>
+    public ScanGaps(DirectoryContent content, Func<string, string> getKey)
+    {
+        List<string> unread = [.. content.Unreachable, .. content.Own];
+        _directories = content.Directories.ToLookup(getKey);
+        _unread = unread.ToLookup(getKey);
+        _withImages = GetAncestors(content.Images);
+        _withOtherFiles = GetAncestors([.. content.Others, .. content.Ignored, .. unread]);
+    }
+
+    /// <summary>Returns the originals that must be kept, by the local path that may hide their files.</summary>
+    /// <param name="missing">The originals that have no file, with their normalized names.</param>
+    public Dictionary<string, List<Original>> FindSpared(IEnumerable<(Original Original, string Key)> missing)
+    {
+        var spared = new Dictionary<string, List<Original>>();
+        foreach (var group in missing.GroupBy(each => FindNearestEntry(each.Key), each => each.Original))
+        {
+            List<Original> originals = [.. group];
+            var gap = _unread[group.Key].FirstOrDefault() ?? _directories[group.Key].FirstOrDefault(
+                directory => !_withImages.Contains(directory) && !WasEmptied(directory, originals));
+            if (gap is not null) spared[gap] = originals;
+        }
+        return spared;
+    }
+
+    // Returns an empty string for the root, which always has images.
+    private string FindNearestEntry(string key)
+    {
+        if (_unread.Contains(key)) return key;
+        do
+        {
+            key = Path.GetDirectoryName(key) ?? "";
+        }
+        while (key.Length > 0 && !_unread.Contains(key) && !_directories.Contains(key));
+        return key;
+    }
+
+    // Changes on a mounted disk do not modify its mount point, and a mount point that was created again is too new.
+    private bool WasEmptied(string directory, List<Original> originals) =>
+        !_withOtherFiles.Contains(directory) && FileIdentity.GetTimes(directory) is { } times
+        && originals.TrueForAll(each => times.Created < each.ModifiedAt && each.ModifiedAt < times.Modified);
+
+    private static HashSet<string> GetAncestors(IReadOnlyList<string> paths)
+    {
+        var ancestors = new HashSet<string>();
+        foreach (var path in paths)
+        {
+            var directory = Path.GetDirectoryName(path);
+            while (directory is not null && ancestors.Add(directory)) directory = Path.GetDirectoryName(directory);
+        }
+        return ancestors;
+    }
+}
