@@ -8,9 +8,10 @@ using Npgsql;
 namespace Millrace.Management.Store;
 
 /// <summary>Creates contexts for the configured SQLite or PostgreSQL database.</summary>
-internal sealed class DatabaseConnector
+internal sealed class DatabaseConnector : IDisposable
 {
     private readonly Func<ManagementDb> _open;
+    private readonly NpgsqlDataSource? _postgres;
 
     /// <summary>Configures the provider without connecting.</summary>
     /// <param name="watchers">EF Core interceptors, which tests use to inject faults during a change.</param>
@@ -19,7 +20,8 @@ internal sealed class DatabaseConnector
     {
         Options = options.Value;
         IInterceptor[] all = [.. watchers];
-        _open = IsShared ? CreatePostgresFactory(Options, all) : CreateSqliteFactory(Options, all);
+        _postgres = IsShared ? CreateDataSource(Options) : null;
+        _open = _postgres is null ? CreateSqliteFactory(Options, all) : CreatePostgresFactory(_postgres, Options, all);
     }
 
     public StoreOptions Options { get; }
@@ -29,6 +31,8 @@ internal sealed class DatabaseConnector
 
     /// <summary>Creates a database context.</summary>
     public ManagementDb Open() => _open();
+
+    public void Dispose() => _postgres?.Dispose();
 
     /// <summary>Runs a query in a new database context.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
@@ -92,8 +96,22 @@ internal sealed class DatabaseConnector
         return () => new SqliteDb(built);
     }
 
-    /// <summary>Builds the PostgreSQL connection string.</summary>
+    /// <summary>Creates a connection pool that reads the password file whenever it logs in.</summary>
     /// <exception cref="IOException">The password file cannot be read.</exception>
+    public static NpgsqlDataSource CreateDataSource(StoreOptions store)
+    {
+        var builder = new NpgsqlDataSourceBuilder(BuildConnectionString(store));
+        if (store.PasswordFile.Length == 0) return builder.Build();
+        // An unusable file must prevent startup even while the server is down.
+        ReadPassword(store.PasswordFile);
+        builder.ConnectionStringBuilder.Password = null;
+        builder.ConnectionStringBuilder.Passfile = null;
+        return builder.UsePasswordProvider(
+            _ => ReadPassword(store.PasswordFile), (_, _) => ValueTask.FromResult(ReadPassword(store.PasswordFile)))
+            .Build();
+    }
+
+    /// <summary>Builds the PostgreSQL connection string.</summary>
     public static string BuildConnectionString(StoreOptions store)
     {
         var connection = new NpgsqlConnectionStringBuilder(store.Postgres)
@@ -108,14 +126,17 @@ internal sealed class DatabaseConnector
         // By default, Npgsql uses the first server that responds, even a standby. It rejects this option for one host.
         if (connection.Host?.Contains(',', StringComparison.Ordinal) == true)
             connection.TargetSessionAttributes ??= "primary";
-        if (store.PasswordFile.Length > 0) connection.Password = File.ReadLines(store.PasswordFile).First().Trim();
         return connection.ConnectionString;
     }
 
-    private static Func<ManagementDb> CreatePostgresFactory(StoreOptions store, IInterceptor[] watchers)
+    private static string ReadPassword(string path) =>
+        File.ReadLines(path).FirstOrDefault()?.Trim() ?? throw new IOException($"The password file '{path}' is empty.");
+
+    private static Func<ManagementDb> CreatePostgresFactory(
+        NpgsqlDataSource source, StoreOptions store, IInterceptor[] watchers)
     {
-        var built = new DbContextOptionsBuilder<PostgresDb>().UseNpgsql(BuildConnectionString(store))
-            .AddInterceptors(new IdleTransactionTimeout(store.StatementTimeout), new ReadOnlyServerInterceptor())
+        var built = new DbContextOptionsBuilder<PostgresDb>().UseNpgsql(source)
+            .AddInterceptors(new IdleTransactionTimeout(store.StatementTimeout), new ReadOnlyServerInterceptor(source))
             .AddInterceptors(watchers).Options;
         return () => new PostgresDb(built);
     }

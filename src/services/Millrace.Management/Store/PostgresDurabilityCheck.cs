@@ -1,5 +1,3 @@
-using Npgsql;
-
 namespace Millrace.Management.Store;
 
 /// <summary>Checks PostgreSQL for settings that could cause committed data to be lost.</summary>
@@ -22,9 +20,8 @@ public static class PostgresDurabilityCheck
         try
         {
             var options = new StoreOptions { Postgres = connectionString, PasswordFile = passwordFile ?? "" };
-            await using var connection = new NpgsqlConnection(
-                DatabaseConnector.BuildConnectionString(options) + ";Pooling=false");
-            await connection.OpenAsync(cancellationToken);
+            await using var source = DatabaseConnector.CreateDataSource(options);
+            await using var connection = await source.OpenConnectionAsync(cancellationToken);
             await using var command = connection.CreateCommand();
             command.CommandText = SettingsQuery;
             await using var reader = await command.ExecuteReaderAsync(cancellationToken);

@@ -8,12 +8,12 @@ namespace Millrace.Management.Store;
 /// Discards all pooled connections when PostgreSQL rejects a write as read-only. During a failover, the address can
 /// briefly lead to a standby. Those connections stay healthy, so the pool would keep using them.
 /// </summary>
-internal sealed class ReadOnlyServerInterceptor : DbCommandInterceptor
+internal sealed class ReadOnlyServerInterceptor(NpgsqlDataSource pool) : DbCommandInterceptor
 {
     public override void CommandFailed(DbCommand command, CommandErrorEventData eventData)
     {
         if (eventData.Exception is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
-            NpgsqlConnection.ClearPool((NpgsqlConnection)eventData.Connection);
+            pool.Clear();
     }
 
     public override Task CommandFailedAsync(

@@ -21,8 +21,8 @@ public sealed record StoreOptions
     public string Postgres { get; init; } = "";
 
     /// <summary>
-    /// Path of a file whose first line is the PostgreSQL password. Default: empty (the connection string is used as
-    /// is).
+    /// Path of a file whose first line is the PostgreSQL password. It is read for every new connection. Default: empty
+    /// (the connection string is used as is).
     /// </summary>
     public string PasswordFile { get; init; } = "";
 
