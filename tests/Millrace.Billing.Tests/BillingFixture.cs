@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
+using Millrace.Billing.Archive;
 using Millrace.Billing.Periods;
 using Millrace.Billing.Plans;
 using Millrace.Billing.Sealing;
@@ -48,6 +49,11 @@ internal sealed class BillingFixture : IDisposable
 
     /// <summary>Creates a sealer with no in-memory state, as after a process restart.</summary>
     public Sealer CreateSealer() => new(Store, Ledger, GetPlanHistory(), Options, Time);
+
+    /// <summary>Creates the service of one command.</summary>
+    public BillingService CreateService() => new(
+        Store, Ledger, GetPlanHistory(), null, Microsoft.Extensions.Options.Options.Create(Options),
+        Microsoft.Extensions.Options.Options.Create(new ArchiveOptions()), Time);
 
     public IPlanHistory GetPlanHistory() => PlanFile.Parse(Encoding.UTF8.GetBytes(PlansText), "plans");
 

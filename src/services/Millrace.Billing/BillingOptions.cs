@@ -64,4 +64,10 @@ public sealed record BillingOptions
     [RegularExpression("^[A-Za-z0-9-]{0,8}$",
         ErrorMessage = "Billing:NumberPrefix must consist of at most 8 letters, digits or hyphens.")]
     public string NumberPrefix { get; init; } = "M";
+
+    /// <summary>The path of the command's <see cref="RunDirectory"/>, or null if it has none.</summary>
+    internal string? RunFolder { get; init; }
+
+    /// <summary>The directory for files that no other command may change.</summary>
+    internal string TemporaryFolder => RunFolder ?? WorkFolder!;
 }

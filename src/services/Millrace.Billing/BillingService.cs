@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Billing.Archive;
 using Millrace.Billing.Periods;
 using Millrace.Billing.Plans;
+using Millrace.Billing.Raw;
 using Millrace.Billing.Reconciling;
 using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
@@ -26,16 +27,22 @@ public sealed class BillingService(
     IOptions<ArchiveOptions> archive, TimeProvider time, IBillingRegions? regions = null,
     IObjectStore? sharedOriginals = null) : IDisposable
 {
-    private readonly Sealer _sealer =
-        new(store, ledger, plans, billing.Value, time, new RegionSurvey(store, regions, time));
+    private readonly RunDirectory _directory = RunDirectory.Acquire(billing.Value);
+    private readonly LostEpochCloser _closer = new(ledger, time);
+    private Sealer? _sealer;
 
-    private RegionSurvey Survey => _sealer.Regions!;
+    private BillingOptions Options => _directory.Options;
+
+    private Sealer Sealer =>
+        _sealer ??= new(store, ledger, plans, Options, time, new RegionSurvey(store, regions, time));
+
+    private RegionSurvey Survey => Sealer.Regions!;
 
     /// <summary>Seals all hours that are due and complete.</summary>
     /// <param name="progress">Optional receiver of the segment download progress for each hour.</param>
     public async Task<BillingReport> SealAsync(IProgress<SealProgress>? progress, CancellationToken cancellationToken)
     {
-        var report = await _sealer.RunAsync(progress, cancellationToken);
+        var report = await Sealer.RunAsync(progress, cancellationToken);
         var lines = report.Seals.Select(seal =>
             $"{FormatHour(seal.Hour)}: {(seal.IsLate ? "late, " : "")}{FormatNumber(seal.Answers)} responses, seal "
                 + $"{seal.Number}");
@@ -43,7 +50,8 @@ public sealed class BillingService(
             each => $"{FormatHour(each.Hour)}: omitted a segment of a lost region: {each.Fault}");
         var summary = $"{report.Seals.Count} sealed, {report.OpenHours.Count} open"
             + (report.Omissions.Count > 0 ? $", {report.Omissions.Count} segments of lost regions omitted" : "");
-        return new([.. lines, .. omissions, summary], FormatFailures(report))
+        var unclosed = await _closer.CloseRemainingAsync(report.Inventory, cancellationToken);
+        return new([.. lines, .. omissions, summary], [.. FormatFailures(report), .. unclosed])
         {
             Sealing = new(report.Seals.Count, report.Seals.Sum(seal => seal.Answers), GetNextDueTime(report)),
         };
@@ -55,7 +63,7 @@ public sealed class BillingService(
     /// </summary>
     public async Task<BillingReport> GetStatusAsync(CancellationToken cancellationToken)
     {
-        var status = await new StatusReader(store, _sealer.Log, _sealer.Inventory, billing.Value, time)
+        var status = await new StatusReader(store, Sealer.Log, Sealer.Inventory, Options, time)
             .ReadAsync(cancellationToken);
         return new(status.Details, status.Problems);
     }
@@ -75,9 +83,10 @@ public sealed class BillingService(
                 return new([], [$"'{range}' is not a valid sequence range. Use FROM-TO, for example 101-120."]);
             wanted = read;
         }
-        var (lost, refusal) = await new LossDeclarer(store, _sealer, time).RunAsync(
+        var (lost, refusal) = await new LossDeclarer(store, Sealer, time).RunAsync(
             new LossDeclaration(recorder, epoch, wanted, reason, operatorName), cancellationToken);
-        return lost is null ? new([], [refusal!]) : new([FormatLoss(lost)], []);
+        BillingReport report = lost is null ? new([], [refusal!]) : new([FormatLoss(lost)], []);
+        return range is null ? await EndInLedgerAsync(new(recorder, epoch), report, cancellationToken) : report;
     }
 
     /// <summary>
@@ -86,7 +95,7 @@ public sealed class BillingService(
     public async Task<BillingReport> DeclareRegionLostAsync(
         string region, string reason, string operatorName, CancellationToken cancellationToken)
     {
-        var (lost, error) = await new RegionLossDeclarer(_sealer, Survey, time).RunAsync(
+        var (lost, error) = await new RegionLossDeclarer(Sealer, Survey, time).RunAsync(
             region, reason, operatorName, cancellationToken);
         return lost is null ? new([], [error!]) : new([lost.DescribeLosses().Last()], []);
     }
@@ -134,7 +143,7 @@ public sealed class BillingService(
     public async Task<BillingReport> ReconcileAsync(Period period, CancellationToken cancellationToken)
     {
         var coverage = await LedgerCoverage.ReadAsync(
-            period, _sealer, await Survey.ReadAsync(cancellationToken), ledger, cancellationToken);
+            period, Sealer, await Survey.ReadAsync(cancellationToken), ledger, cancellationToken);
         if (coverage is { Ledgers: [], Failures: [] })
             return new([], ["No usage ledger is configured. Add the Ledger section."]) { IsRejected = true };
         var tenants = new List<string>();
@@ -142,7 +151,7 @@ public sealed class BillingService(
         {
             if (tenants.Count == 0 || tenants[^1] != planPeriod.Tenant) tenants.Add(planPeriod.Tenant);
         }
-        var found = await new Reconciler(store, coverage, _sealer.Log, billing.Value)
+        var found = await new Reconciler(store, coverage, Sealer.Log, Options)
             .RunAsync(period, tenants, cancellationToken);
         return new(
             [
@@ -158,7 +167,7 @@ public sealed class BillingService(
         if (cold is null) return CreateNoColdStoreReport();
         var states = await Survey.ReadAsync(cancellationToken);
         var run = await new Archiver(
-            Survey.Store, cold, _sealer.Log, billing.Value, archive.Value, time, states.GetSources())
+            Survey.Store, cold, Sealer.Log, Options, archive.Value, time, states.GetSources())
             .RunAsync(cancellationToken);
         return new(
             [
@@ -203,20 +212,40 @@ public sealed class BillingService(
             chain.Faults);
     }
 
-    public void Dispose() => _sealer.Dispose();
+    public void Dispose()
+    {
+        _sealer?.Dispose();
+        _directory.Dispose();
+    }
+
+    // A repeated declaration is rejected, unless it completes one that did not reach the ledger.
+    private async Task<BillingReport> EndInLedgerAsync(
+        EpochId id, BillingReport declaration, CancellationToken cancellationToken)
+    {
+        var inventory = await Sealer.Inventory.ReadAsync(cancellationToken);
+        if (!inventory.Epochs.Any(epoch => epoch.Id == id && epoch.IsGivenUp)) return declaration;
+        if (_closer.GetLedgers(id, inventory).Count == 0)
+        {
+            const string advice = "No usage ledger is configured. If the recorder used one, add it and run this again.";
+            return declaration with { Lines = [.. declaration.Lines, advice] };
+        }
+        var (wasOpen, failure) = await _closer.CloseAsync(id, inventory, cancellationToken);
+        if (failure is not null) return new(declaration.Lines, [failure]);
+        return wasOpen ? new([.. declaration.Lines, $"ended in the usage ledger: {id}"], []) : declaration;
+    }
 
     private DateTimeOffset? GetNextDueTime(SealReport report)
     {
-        var next = _sealer.Log.First is { } first
-            ? _sealer.Log.GetNextUnsealedHour(first)
+        var next = Sealer.Log.First is { } first
+            ? Sealer.Log.GetNextUnsealedHour(first)
             : report.OpenHours.Keys.Order().Cast<DateTimeOffset?>().FirstOrDefault();
-        return next?.AddHours(1) + billing.Value.SealDelay;
+        return next?.AddHours(1) + Options.SealDelay;
     }
 
     private static BillingReport CreateNoColdStoreReport() =>
         new([], ["No archive store is configured. Add the Archive:Store section."]) { IsRejected = true };
 
-    private Biller CreateBiller() => new(store, _sealer.Log, plans, billing.Value, time, Survey, sharedOriginals);
+    private Biller CreateBiller() => new(store, Sealer.Log, plans, Options, time, Survey, sharedOriginals);
 
     private static IReadOnlyList<string> FormatFailures(SealReport report) =>
     [

@@ -175,6 +175,29 @@ public sealed class ExportTests : IAsyncLifetime
         Assert.Equal((0, (2 * Minutes) + 1), (evenSo, all.Count));
     }
 
+    // The test's ledger is open for writing, as it is while the server runs.
+    [Fact]
+    public async Task Export_AfterTheLaggingRecorderIsDeclaredLost_Succeeds()
+    {
+        await _both.PutAsync(Epoch("edge-2", _from.AddMinutes(5)));
+        var settings = _data.Write("bill.json", JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string>
+        {
+            ["Storage:Files:Folder"] = _data["objects"],
+            ["Ledger:Sqlite:Folder"] = _data["ledger"],
+            ["Billing:WorkFolder"] = _data["work"],
+            ["Billing:PlanFile"] = _data.Write("plans.json", """{"plans": {}, "tenants": {}}"""u8.ToArray()),
+        }));
+        Assert.Equal(2, (await ExportAsync("--form", "openmeter")).ExitCode);
+
+        var declared = await MillraceProcess.RunAsync(
+            ["bill", "declare-lost", "edge-2", "1", "--reason", "disk", "--settings", settings]);
+        var (exitCode, events, errors) = await ExportAsync("--form", "openmeter");
+
+        Assert.True(declared.ExitCode == 0, declared.Errors);
+        Assert.True(exitCode == 0, errors);
+        Assert.Equal((2 * Minutes) + 1, events.Count);
+    }
+
     [Fact]
     public async Task Export_ByHour_UsesSealedHoursAndMatchesTheRowTotals()
     {

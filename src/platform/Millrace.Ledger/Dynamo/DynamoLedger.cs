@@ -116,7 +116,8 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
             },
         };
         await _writes.TryPutAsync("store a checkpoint", () => request, cancellationToken);
-        IsRecorder = true;
+        // Billing writes only final checkpoints.
+        if (!epoch.HasEnded) IsRecorder = true;
     }
 
     public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(

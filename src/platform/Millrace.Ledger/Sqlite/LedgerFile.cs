@@ -5,8 +5,8 @@ using Millrace.Sqlite;
 namespace Millrace.Ledger.Sqlite;
 
 /// <summary>
-/// The ledger's SQLite database file. One process writes to the file, using a write-ahead log and a sync on every
-/// commit. Any number of processes can read it.
+/// The ledger's SQLite database file. One process writes usage to the file, using a write-ahead log and a sync on every
+/// commit. Any number of processes can read it or end an epoch.
 /// </summary>
 internal sealed class LedgerFile : IDisposable
 {

@@ -1,3 +1,4 @@
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -19,7 +20,7 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     private readonly SqliteLedgerReader _reading;
     private LedgerWriter? _writer;
 
-    /// <summary>Creates a ledger that can only be read. Call <see cref="StartAsync"/> to open it for writing.</summary>
+    /// <summary>Creates a ledger for reading. Call <see cref="StartAsync"/> before storing batches.</summary>
     public SqliteLedger(
         IOptions<SqliteLedgerOptions> options, LedgerHealth health, TimeProvider time, ILogger<SqliteLedger> logger)
     {
@@ -67,8 +68,11 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
         string? tenant, DateTimeOffset from, DateTimeOffset until, CancellationToken cancellationToken) =>
         _reading.ReadRowsAsync(tenant, from, until, cancellationToken);
 
-    public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) =>
-        Writer.DoAsync(tables => tables.Put(epoch), cancellationToken);
+    /// <inheritdoc/>
+    /// <remarks>Also works without <see cref="StartAsync"/>, for commands that run beside a server.</remarks>
+    public Task PutEpochAsync(UsageEpoch epoch, CancellationToken cancellationToken) => _writer is null
+        ? Task.Run(() => PutEpochDirectly(epoch), cancellationToken)
+        : _writer.DoAsync(tables => tables.Put(epoch), cancellationToken);
 
     public IAsyncEnumerable<UsageEpoch> ListEpochsAsync(
         DateTimeOffset endedAfter, CancellationToken cancellationToken) =>
@@ -85,6 +89,21 @@ public sealed partial class SqliteLedger : IUsageLedger, IUsageRows, IHostedServ
     }
 
     private LedgerWriter Writer => _writer ?? throw new InvalidOperationException("The usage ledger is not open.");
+
+    private void PutEpochDirectly(UsageEpoch epoch)
+    {
+        using var file = LedgerFile.OpenForReading(_options.Folder);
+        try
+        {
+            file.Connection.Execute("PRAGMA query_only = 0; PRAGMA synchronous = FULL");
+            using var tables = new LedgerTables(file.Connection);
+            tables.Put(epoch);
+        }
+        catch (SqliteException exception)
+        {
+            throw LedgerFile.ToLedgerException(LedgerFile.GetPath(_options.Folder), exception);
+        }
+    }
 
     private void UpdateHealth(string? trouble)
     {

@@ -16,7 +16,7 @@ internal sealed class Archiver(
     IReadOnlyList<UsageSource> sources)
 {
     private readonly string _work =
-        Directory.CreateDirectory(Path.Combine(billing.WorkFolder!, "archive")).FullName;
+        Directory.CreateDirectory(Path.Combine(billing.TemporaryFolder, "archive")).FullName;
 
     private readonly RawSegmentCatalog _listing = new(hot, billing);
 

@@ -45,27 +45,18 @@ public sealed class SealedHours(IObjectStore store, IOptions<BillingOptions> opt
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await _log.ReadAsync(cancellationToken);
-        // Use a separate directory, because a concurrent billing process deletes the files it has finished with.
-        var folder = Path.Combine(options.Value.WorkFolder!, $"export-{Environment.ProcessId}");
-        var own = options.Value with { WorkFolder = folder };
-        try
+        using var directory = RunDirectory.Acquire(options.Value);
+        using var engine = new DuckDbEngine(directory.Options);
+        var reading = new SealedUsageReader(store, engine, directory.Options);
+        foreach (var seal in _log.Seals.Where(seal => seal.Hour >= from && seal.Hour < until))
         {
-            using var engine = new DuckDbEngine(own);
-            var reading = new SealedUsageReader(store, engine, own);
-            foreach (var seal in _log.Seals.Where(seal => seal.Hour >= from && seal.Hour < until))
+            if (seal.Sums is null) continue;
+            engine.CreateSumsView("sums", await reading.DownloadAsync([seal.Sums], cancellationToken));
+            foreach (var sum in engine.Query(DuckDbEngine.LoadSql("hours-used"), ReadSum))
             {
-                if (seal.Sums is null) continue;
-                engine.CreateSumsView("sums", await reading.DownloadAsync([seal.Sums], cancellationToken));
-                foreach (var sum in engine.Query(DuckDbEngine.LoadSql("hours-used"), ReadSum))
-                {
-                    if (tenant is null || sum.Tenant == tenant) yield return new UsageRow(ComputeRowId(seal, sum), sum);
-                }
-                reading.Remove([new BilledSeal(seal.Number, seal.Hour, seal.Sums)]);
+                if (tenant is null || sum.Tenant == tenant) yield return new UsageRow(ComputeRowId(seal, sum), sum);
             }
-        }
-        finally
-        {
-            if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
+            reading.Remove([new BilledSeal(seal.Number, seal.Hour, seal.Sums)]);
         }
     }
 

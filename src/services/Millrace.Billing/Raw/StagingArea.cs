@@ -39,7 +39,7 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
     }
 
     /// <summary>Returns a local path for writing a totals file before it is uploaded.</summary>
-    public string GetTemporaryPath(string name) => Path.Combine(GetDirectory("staged"), name);
+    public string GetTemporaryPath(string name) => Path.Combine(GetDirectory(), name);
 
     /// <summary>Deletes the downloaded files with the specified hashes.</summary>
     public void Remove(IEnumerable<string> hashes)
@@ -65,7 +65,8 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
                 File.Move(part, path, overwrite: true);
                 return new(key, hash, path, null);
             }
-            var aside = Path.Combine(GetDirectory("set-aside"), $"{found}.parquet");
+            var folder = Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "set-aside")).FullName;
+            var aside = Path.Combine(folder, $"{found}.parquet");
             File.Move(part, aside, overwrite: true);
             return new(key, hash, null,
                 $"'{key}' is corrupt: its SHA-256 hash is {found}; expected {hash}. A copy was saved as '{aside}'.");
@@ -100,10 +101,10 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
     }
 
     // A cleaner of temporary files can remove the directories between two billing rounds.
-    private string GetDirectory(string name) =>
-        Directory.CreateDirectory(Path.Combine(options.WorkFolder!, name)).FullName;
+    private string GetDirectory() =>
+        Directory.CreateDirectory(Path.Combine(options.TemporaryFolder, "staged")).FullName;
 
-    private string GetPath(string hash) => Path.Combine(GetDirectory("staged"), $"{hash}.parquet");
+    private string GetPath(string hash) => Path.Combine(GetDirectory(), $"{hash}.parquet");
 }
 
 /// <summary>The result of downloading one object.</summary>

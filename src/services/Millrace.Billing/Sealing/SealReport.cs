@@ -1,11 +1,14 @@
 namespace Millrace.Billing.Sealing;
 
 /// <summary>The result of a sealing run.</summary>
-internal sealed class SealReport
+internal sealed class SealReport(Inventory inventory)
 {
     private readonly List<Seal> _sealed = [];
     private readonly SortedDictionary<DateTimeOffset, IReadOnlyList<Blocker>> _open = [];
     private readonly List<(DateTimeOffset Hour, string Fault)> _omissions = [];
+
+    /// <summary>What the run found in the stores.</summary>
+    public Inventory Inventory => inventory;
 
     /// <summary>The seals that this run appended.</summary>
     public IReadOnlyList<Seal> Seals => _sealed;

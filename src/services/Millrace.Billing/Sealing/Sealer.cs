@@ -64,7 +64,7 @@ internal sealed class Sealer : IDisposable
     {
         await Log.ReadAsync(cancellationToken);
         var inventory = await Inventory.ReadAsync(cancellationToken);
-        var report = new SealReport();
+        var report = new SealReport(inventory);
         _missing.Clear();
         foreach (var hour in GetDueHours(inventory))
         {

@@ -31,7 +31,7 @@ internal sealed class DuckDbEngine : IDisposable
     /// <summary>Starts an in-memory DuckDB instance with the configured limits.</summary>
     public DuckDbEngine(BillingOptions options)
     {
-        var spill = Directory.CreateDirectory(Path.Combine(options.WorkFolder!, Spill));
+        var spill = Directory.CreateDirectory(Path.Combine(options.TemporaryFolder, Spill));
         _connection = new DuckDBConnection("DataSource=:memory:");
         _connection.Open();
         Run($"SET memory_limit='{options.MemoryMebibytes.ToString(CultureInfo.InvariantCulture)}MiB'");
