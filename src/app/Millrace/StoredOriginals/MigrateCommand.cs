@@ -55,10 +55,14 @@ internal static class MigrateCommand
         var counts = await PrintCountsAsync(owners, cancel);
         if (parsed.GetValue(DryRun)) return ExitCode.Done;
         await CopyKeepsAsync(owners, counts, hidden.Target, cancel);
-
-        // From now on, a server that starts without the bucket would lack originals.
-        if (parsed.GetValue(Data) is { } data && counts.Sum() > 0) DataBuckets.Record(data.FullName, app.Configuration);
+        if (counts.Sum() > 0) RecordBuckets(parsed.GetValue(Data), app.Configuration);
         return await MigrateAsync(owners, (int)counts.Sum(), hidden.Target, parsed.GetValue(Concurrency), cancel);
+    }
+
+    // Once an original has been moved, a server that starts without the bucket would lack it.
+    private static void RecordBuckets(DirectoryInfo? data, IConfiguration settings)
+    {
+        if (data is not null) DataBuckets.Record(data.FullName, settings);
     }
 
     private static async Task CopyKeepsAsync(
