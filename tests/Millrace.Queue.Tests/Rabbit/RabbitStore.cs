@@ -98,6 +98,7 @@ internal sealed class RabbitStore : IAsyncDisposable
             ["Queue:Rabbit:PasswordFile"] = Options.PasswordFile,
             ["Queue:Rabbit:QueuePrefix"] = Options.QueuePrefix,
             ["Queue:Rabbit:Cells"] = FormattableString.Invariant($"{Options.Cells}"),
+            ["Queue:Rabbit:DeliveryLimit"] = FormattableString.Invariant($"{Options.DeliveryLimit}"),
         };
         foreach (var (index, node) in Options.Nodes.Index()) settings[$"Queue:Rabbit:Nodes:{index}"] = node.ToString();
         return settings;

@@ -106,7 +106,8 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
         await edge.Queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Webhook) with { Cell = 1 }, Token).Within();
 
         await Wait.UntilAsync(() => (edge.ReadGauge(CellsGauge), sender.ReadGauge(CellsGauge)) == (1, 1));
-        Assert.Contains("Queue:Rabbit:Cells is 1 here, but 2", sender.Membership.CellsMismatch);
+        Assert.Contains(
+            "Queue:Rabbit:Cells is 1 here, but 2", sender.Membership.CellsMismatch, StringComparison.Ordinal);
         await using var raised = await MemberProcess.StartAsync(rabbit, Member.Sender, _bucket, cells: 2);
         await using var webhooks = new Consumer(raised.Queue, 2, [Lane.Webhook]);
         Assert.Equal(1, (await webhooks.NextAsync()).Ticket.Number());

@@ -33,8 +33,9 @@ public sealed class RegionMembershipTests : IDisposable
 
         Assert.All(region, member => Assert.True(member is { TakesJobs: true, HasBelonged: true }));
         Assert.All(rollout, member => Assert.True(member is { TakesJobs: false, HasBelonged: false }));
-        Assert.Contains("Storage:S3:Bucket is 'typo' here, but 'images'", rollout[0].StoreMismatch);
-        Assert.DoesNotContain("Storage:Kind", rollout[0].StoreMismatch);
+        Assert.Contains(
+            "Storage:S3:Bucket is 'typo' here, but 'images'", rollout[0].StoreMismatch, StringComparison.Ordinal);
+        Assert.DoesNotContain("Storage:Kind", rollout[0].StoreMismatch, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -125,8 +126,8 @@ public sealed class RegionMembershipTests : IDisposable
         var edge = Start(Member.Edge, "images", await ReadIdentityAsync("images"), cells: 11);
         var sender = await StartAsync(Member.Sender);
         Run(seconds: 5);
-        Assert.Contains("11 here, but 4 in 'millrace webhooks'", edge.CellsMismatch);
-        Assert.Contains("4 here, but 11 in 'millrace edge'", sender.CellsMismatch);
+        Assert.Contains("11 here, but 4 in 'millrace webhooks'", edge.CellsMismatch, StringComparison.Ordinal);
+        Assert.Contains("4 here, but 11 in 'millrace edge'", sender.CellsMismatch, StringComparison.Ordinal);
 
         _running.Remove(sender);
         Start(Member.Sender, "images", await ReadIdentityAsync("images"), cells: 11);
