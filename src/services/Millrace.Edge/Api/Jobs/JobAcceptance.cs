@@ -149,23 +149,7 @@ internal sealed partial class JobAcceptance(
         var isQueued = false;
         try
         {
-            // Existing objects come from an earlier attempt at the same job. The idempotency entry has verified the
-            // payload hash.
-            var wanted = draft.ToRecord(time.GetUtcNow());
-            var source = await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
-            if (draft.Watermark is { } mark)
-                await store.PutAsync(wanted.Watermark!.Key, mark.Bytes, PutMode.Create, cancellationToken);
-            var put = await objects.CreateAsync(wanted, cancellationToken);
-            record = put == PutOutcome.Stored
-                ? wanted
-                : await objects.GetRecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? wanted;
-
-            // An earlier attempt may have fetched a different image from the URL than the one in the record.
-            if (source == PutOutcome.Exists && draft.SourceUrl is not null
-                && record.Source.ContentHash == draft.Source.ContentHash)
-            {
-                await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Replace, cancellationToken);
-            }
+            record = await StoreObjectsAsync(draft, cancellationToken);
             isQueued = await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored;
             if (!isQueued)
                 return new(record, Problem.Create(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);
@@ -176,6 +160,28 @@ internal sealed partial class JobAcceptance(
         {
             return new(record, ToProblem(exception, draft.Id), isQueued || exception is QueueFailedException);
         }
+    }
+
+    private async Task<JobRecord> StoreObjectsAsync(JobDraft draft, CancellationToken cancellationToken)
+    {
+        // Existing objects come from an earlier attempt at the same job. The idempotency entry has verified the
+        // payload hash.
+        var wanted = draft.ToRecord(time.GetUtcNow());
+        var source = await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
+        if (draft.Watermark is { } mark)
+            await store.PutAsync(wanted.Watermark!.Key, mark.Bytes, PutMode.Create, cancellationToken);
+        var put = await objects.CreateAsync(wanted, cancellationToken);
+        var record = put == PutOutcome.Stored
+            ? wanted
+            : await objects.GetRecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? wanted;
+
+        // An earlier attempt may have fetched a different image from the URL than the one in the record.
+        if (source == PutOutcome.Exists && draft.SourceUrl is not null
+            && record.Source.ContentHash == draft.Source.ContentHash)
+        {
+            await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Replace, cancellationToken);
+        }
+        return record;
     }
 
     private async Task<EnqueueOutcome> EnqueueAsync(JobRecord record, CancellationToken cancellationToken)
