@@ -4,7 +4,7 @@ using Millrace.Core.Tickets;
 
 namespace Millrace.Queue;
 
-/// <summary>Ticket metrics of the <c>Millrace.Queue</c> meter. Every instrument is tagged by lane.</summary>
+/// <summary>Ticket metrics of the <c>Millrace.Queue</c> meter. Most instruments are tagged by lane.</summary>
 public sealed class QueueMetrics
 {
     private static readonly KeyValuePair<string, object?>[] LaneTags =
@@ -32,17 +32,23 @@ public sealed class QueueMetrics
             "millrace.queue.released", "Number of messages returned to the queue for redelivery.");
     }
 
-    /// <summary>Registers the gauges for queue depth and for the age of the oldest ticket.</summary>
+    /// <summary>Registers the gauges of the backlog. They omit the cells whose backlog is unknown.</summary>
     /// <param name="health">Returns <see cref="ITicketQueue.Health"/>. Called each time metrics are collected.</param>
     public void Observe(Func<IReadOnlyList<CellHealth>> health)
     {
         _meter.CreateObservableGauge(
-            "millrace.queue.depth", () => MeasureByLane(health(), lanes => (double)lanes.Sum(lane => lane.Depth)),
+            "millrace.queue.depth", () => MeasureByLane(health(), lanes => lanes.Sum(lane => lane.Depth)),
             "{ticket}", "Number of messages waiting in the queue.");
         _meter.CreateObservableGauge(
             "millrace.queue.oldest.age",
             () => MeasureByLane(health(), lanes => lanes.Max(lane => lane.OldestAge).TotalSeconds),
-            "s", "Age of the oldest message waiting in the queue.");
+            "s", "Age of the oldest message waiting in the queue. With RabbitMQ, this is an estimate.");
+        _meter.CreateObservableGauge(
+            "millrace.queue.consumers", () => MeasureByLane(health(), lanes => lanes.Min(lane => lane.Consumers)),
+            "{consumer}", "Number of workers or webhook senders that consume the RabbitMQ cell that has the fewest.");
+        _meter.CreateObservableGauge(
+            "millrace.queue.cells.unreadable", () => health().Count(cell => !cell.IsBacklogKnown),
+            "{cell}", "Number of queue cells whose backlog this process cannot read. The other gauges omit them.");
     }
 
     public void RecordEnqueued(Lane lane) => _enqueued.Add(1, LaneTags[(int)lane]);
@@ -61,8 +67,12 @@ public sealed class QueueMetrics
             .InitializeToZero("lane", Lanes.All.Select(lane => lane.Name()));
 
     private static IEnumerable<Measurement<double>> MeasureByLane(
-        IReadOnlyList<CellHealth> health, Func<IEnumerable<LaneHealth>, double> measure) =>
-        from lane in health.SelectMany(cell => cell.Lanes)
+        IReadOnlyList<CellHealth> health, Func<IEnumerable<LaneHealth>, double?> measure) =>
+        from cell in health
+        where cell.IsBacklogKnown
+        from lane in cell.Lanes
         group lane by lane.Lane into lanes
-        select new Measurement<double>(measure(lanes), LaneTags[(int)lanes.Key]);
+        let value = measure(lanes)
+        where value is not null
+        select new Measurement<double>(value.Value, LaneTags[(int)lanes.Key]);
 }

@@ -45,6 +45,60 @@ public sealed class LaneMonitorTests
     }
 
     [Fact]
+    public void OldestAge_WithoutConsumers_GrowsUntilTheQueueIsEmpty()
+    {
+        Poll(0);
+        Poll(3);
+        Poll(4);
+        Poll(4);
+        Assert.Equal(TimeSpan.FromSeconds(2), _monitor.OldestAge);
+
+        Poll(0);
+
+        Assert.Equal(TimeSpan.Zero, _monitor.OldestAge);
+    }
+
+    [Fact]
+    public void OldestAge_WhenConsumersTakeNothing_GrowsUntilATicketLeaves()
+    {
+        _monitor.Consumers = 2;
+        for (var poll = 0; poll <= 3; poll++) Poll(5);
+        Assert.Equal(TimeSpan.Zero, _monitor.OldestAge);
+        for (var poll = 4; poll <= 60; poll++) Poll(5);
+        Assert.Equal(TimeSpan.FromSeconds(60), _monitor.OldestAge);
+
+        Poll(4);
+
+        Assert.Equal(TimeSpan.Zero, _monitor.OldestAge);
+    }
+
+    [Fact]
+    public void OldestAge_AfterALease_IsItsWaitTimeUntilTheQueueIsEmpty()
+    {
+        _monitor.Consumers = 1;
+        Poll(5);
+        _monitor.RecordLease(TimeSpan.FromHours(1));
+        Assert.Equal(TimeSpan.FromHours(1), _monitor.OldestAge);
+
+        Poll(0);
+        Poll(1);
+
+        Assert.Equal(TimeSpan.Zero, _monitor.OldestAge);
+    }
+
+    [Fact]
+    public void RecentConsumers_IsZeroOnlyAfterTwoPollsWithoutConsumers()
+    {
+        _monitor.Consumers = 1;
+        _monitor.Consumers = 0;
+        Assert.Equal(1, _monitor.RecentConsumers);
+
+        _monitor.Consumers = 0;
+
+        Assert.Equal(0, _monitor.RecentConsumers);
+    }
+
+    [Fact]
     public void HasLeader_OnlyRightAfterPollThatFoundConsumers_IsTrue()
     {
         (_monitor.Depth, _monitor.Consumers) = (0, 0);

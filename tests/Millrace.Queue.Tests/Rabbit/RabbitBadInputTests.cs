@@ -155,7 +155,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         try
         {
             await EnqueueUntilRejectedAsync(queue);
-            Assert.Contains("memory or disk alarm", broker.UnavailableReason, StringComparison.Ordinal);
+            Assert.Contains("memory alarm", broker.UnavailableReason, StringComparison.Ordinal);
             await using var consumer = new Consumer(queue, credit: 1);
             var first = await consumer.NextAsync();
             Assert.Equal(1, first.Ticket.Number());

@@ -78,11 +78,11 @@ internal sealed class RabbitStore : IAsyncDisposable
         return queue;
     }
 
-    /// <summary>Creates a poison ledger with a new broker client.</summary>
-    public RabbitPoisonLedger Ledger(ILogger<RabbitPoisonLedger>? logger = null)
+    /// <summary>Creates a poison ledger, with a new broker client unless one is given.</summary>
+    public RabbitPoisonLedger Ledger(ILogger<RabbitPoisonLedger>? logger = null, RabbitBroker? broker = null)
     {
         var ledger = new RabbitPoisonLedger(
-            ToOptions.Create(Options), Broker(), new PoisonRules(), TimeProvider.System,
+            ToOptions.Create(Options), broker ?? Broker(), new PoisonRules(), TimeProvider.System,
             logger ?? NullLogger<RabbitPoisonLedger>.Instance);
         _open.Add(ledger);
         return ledger;

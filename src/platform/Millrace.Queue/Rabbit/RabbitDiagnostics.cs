@@ -19,7 +19,7 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
         + "nodes. Restart it before you stop any other node";
 
     /// <summary>
-    /// Checks whether each node accepts connections, runs a supported version and is not partitioned.
+    /// Checks whether each node accepts connections and messages, runs a supported version and is not partitioned.
     /// </summary>
     public async Task<IReadOnlyList<NodeCheckResult>> CheckNodesAsync(CancellationToken cancellationToken)
     {
@@ -40,7 +40,7 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
         }
     }
 
-    private static async Task<NodeCheckResult> CheckNodeAsync(
+    private async Task<NodeCheckResult> CheckNodeAsync(
         NodeAddress node, Dictionary<string, IConnection> open, CancellationToken cancellationToken)
     {
         try
@@ -48,9 +48,12 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
             var connection = await node.ConnectAsync(ConnectionName, cancellationToken);
             if (!open.TryAdd(node.Name, connection)) await connection.DisposeAsync();
             var version = GetServerProperty(connection, "version");
-            return new(node.Name, GetVersionError(version), GetServerProperty(connection, "product") + " " + version)
+            var alarm = await BrokerAlarm.ProbeAsync(node, options.Value, TimeProvider.System, cancellationToken);
+            var trouble = GetVersionError(version) ?? GetAlarmError(alarm);
+            return new(node.Name, trouble, GetServerProperty(connection, "product") + " " + version)
             {
                 Advice = GetHeartbeatAdvice(connection.Heartbeat),
+                IsBlocked = alarm is not null,
             };
         }
         catch (Exception exception) when (IsNodeFailure(exception, cancellationToken))
@@ -139,6 +142,11 @@ public sealed class RabbitDiagnostics(IOptions<RabbitQueueOptions> options)
             ? $"the node runs RabbitMQ {version}, but version {MinimumVersion} or later is required"
             : null;
 
+    private static string? GetAlarmError(string? resource) => resource is null
+        ? null
+        : $"the cluster has a {resource} alarm and accepts no messages. Run 'rabbitmq-diagnostics alarms' to find the "
+            + "node that raised it";
+
     // The negotiated heartbeat is the lower of the client's and the server's value.
     private static string? GetHeartbeatAdvice(TimeSpan heartbeat) =>
         heartbeat == TimeSpan.Zero || heartbeat >= MinimumHeartbeat
@@ -166,4 +174,7 @@ public sealed record NodeCheckResult(string Node, string? Trouble, string Server
 {
     /// <summary>A recommended configuration change, or null if none is needed.</summary>
     public string? Advice { get; init; }
+
+    /// <summary>Whether a memory or disk alarm blocks publishers.</summary>
+    public bool IsBlocked { get; init; }
 }

@@ -92,8 +92,8 @@ public sealed class RabbitTicketQueue : ITicketQueue, IAsyncDisposable
         {
             var ticket = lease.Ticket;
             _metrics.RecordLeased(ticket.Lane);
-            _cells[ticket.Cell].GetLaneMonitor(
-                ticket.Lane).LastWaitTime = _time.GetUtcNow() - (ticket.Deadline - ticket.Remaining);
+            var waited = _time.GetUtcNow() - (ticket.Deadline - ticket.Remaining);
+            _cells[ticket.Cell].GetLaneMonitor(ticket.Lane).RecordLease(waited);
             yield return lease;
         }
     }

@@ -22,6 +22,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
     // A channel supports one request at a time.
     private readonly SemaphoreSlim _polling = new(1);
     private volatile int _failures;
+    private volatile bool _hasPolledAll;
     private int _turn;
     private IChannel? _channel;
 
@@ -39,13 +40,12 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
                 ? "RabbitMQ publisher confirms are timing out. The quorum queues may have no leader."
                 : _failures >= FailuresMax ? "The RabbitMQ queues are not responding. They may have no leader."
                 : "");
-        return new CellHealth(
-            cell, reason.Length == 0, reason,
-            [.. Lanes.All.Select(
-                lane => new LaneHealth(lane, GetLaneMonitor(lane).Depth, GetLaneMonitor(lane).LastWaitTime)
-                {
-                    IsDrained = GetLaneMonitor(lane).IsDrained,
-                })]);
+        var isBacklogKnown = _hasPolledAll && _failures < FailuresMax;
+        return new CellHealth(cell, reason.Length == 0, reason, [.. Lanes.All.Select(GetLaneHealth)])
+        {
+            IsBacklogKnown = isBacklogKnown,
+            Alarm = broker.Alarm,
+        };
     }
 
     /// <summary>Polls the queues until cancelled.</summary>
@@ -90,6 +90,16 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
         _polling.Dispose();
     }
 
+    private LaneHealth GetLaneHealth(Lane lane)
+    {
+        var monitor = GetLaneMonitor(lane);
+        return new(lane, monitor.Depth, monitor.OldestAge)
+        {
+            Consumers = monitor.RecentConsumers,
+            IsDrained = monitor.IsDrained,
+        };
+    }
+
     private Lane[] GetActiveLanes() =>
         [.. Lanes.All.Where(lane => lane == Lane.Interactive || GetLaneMonitor(lane).IsActive)];
 
@@ -108,6 +118,7 @@ internal sealed class CellMonitor(int cell, RabbitBroker broker, RabbitQueueOpti
                 GetLaneMonitor(lane).Consumers = state.ConsumerCount;
             }
             _failures = 0;
+            _hasPolledAll |= lanes.Count == Lanes.All.Count;
         }
         catch (Exception exception) when (exception
             is RabbitMQClientException or OperationCanceledException or TimeoutException or IOException

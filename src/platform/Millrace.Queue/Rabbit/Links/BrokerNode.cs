@@ -29,7 +29,7 @@ internal sealed partial class BrokerNode(
 
     /// <summary>The reason why the node cannot accept messages, or null if it is connected and not blocked.</summary>
     public string? UnavailableReason => _session is not { } session ? $"{address.Name}: {_status}"
-        : session.IsBlocked ? $"{address.Name}: publishing is blocked by a memory or disk alarm"
+        : session.Alarm is { } resource ? $"{address.Name}: publishing is blocked by a {resource} alarm"
         : null;
 
     /// <summary>

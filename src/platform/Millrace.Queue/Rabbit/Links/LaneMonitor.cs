@@ -10,13 +10,18 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LeaderWindow = TimeSpan.FromSeconds(0.5);
 
+    // While tickets arrive and leave, a few polls in a row can miss every decrease of the depth.
+    private static readonly TimeSpan StallMin = TimeSpan.FromSeconds(15);
+
     private long _late;
     private long _confirmed;
     private long _depth;
     private long _seen;
     private long _waitsSince;
     private long _waitTicks;
+    private long _movedAt;
     private long _consumers;
+    private long _earlierConsumers;
 
     /// <summary>The number of ready messages at the last poll.</summary>
     public long Depth
@@ -25,6 +30,9 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         set
         {
             var now = time.GetTimestamp();
+            var before = Interlocked.Read(ref _depth);
+            if (before == 0 || value < before) Interlocked.Exchange(ref _movedAt, now);
+            if (value == 0) Interlocked.Exchange(ref _waitTicks, 0);
             Interlocked.Exchange(ref _depth, value);
             if (value > 0) Interlocked.CompareExchange(ref _waitsSince, now, 0);
             else Interlocked.Exchange(ref _waitsSince, 0);
@@ -36,8 +44,11 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     public long Consumers
     {
         get => Interlocked.Read(ref _consumers);
-        set => Interlocked.Exchange(ref _consumers, value);
+        set => Interlocked.Exchange(ref _earlierConsumers, Interlocked.Exchange(ref _consumers, value));
     }
+
+    /// <summary>The most consumers in the last two polls, because one poll can miss a resubscription.</summary>
+    public long RecentConsumers => Math.Max(Consumers, Interlocked.Read(ref _earlierConsumers));
 
     /// <summary>
     /// Whether a poll has just shown that the queue has a leader. Without one, a poll hangs or finds no consumers.
@@ -63,11 +74,20 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
         }
     }
 
-    /// <summary>The wait time of the most recently delivered ticket, or zero if the queue is empty.</summary>
-    public TimeSpan LastWaitTime
+    /// <summary>
+    /// Estimates the age of the oldest ready message, which AMQP does not report: the wait time of the ticket that this
+    /// process leased last, or the time since a ticket was last seen to leave. Zero if the queue is empty.
+    /// </summary>
+    public TimeSpan OldestAge
     {
-        get => Depth > 0 ? TimeSpan.FromTicks(Interlocked.Read(ref _waitTicks)) : TimeSpan.Zero;
-        set => Interlocked.Exchange(ref _waitTicks, Math.Max(0, value.Ticks));
+        get
+        {
+            if (Depth == 0) return TimeSpan.Zero;
+            var lastWait = TimeSpan.FromTicks(Interlocked.Read(ref _waitTicks));
+            var stall = time.GetElapsedTime(Interlocked.Read(ref _movedAt));
+            var isStalled = RecentConsumers == 0 || stall >= StallMin;
+            return isStalled && stall > lastWait ? stall : lastWait;
+        }
     }
 
     /// <summary>
@@ -89,6 +109,13 @@ internal sealed class LaneMonitor(long lengthMax, TimeProvider time)
     /// <summary>Whether the queue had messages at the last poll, or this process has recently published one.</summary>
     public bool IsActive => Depth > 0 || IsConfirmOverdue
         || (Interlocked.Read(ref _confirmed) is not 0 and var at && time.GetElapsedTime(at) < RecentWindow);
+
+    /// <summary>Records that this process leased a ticket that had waited for the given time.</summary>
+    public void RecordLease(TimeSpan waited)
+    {
+        Interlocked.Exchange(ref _waitTicks, Math.Max(0, waited.Ticks));
+        Interlocked.Exchange(ref _movedAt, time.GetTimestamp());
+    }
 
     /// <summary>Records that a publisher confirm timed out.</summary>
     public void RecordConfirmTimeout() => Interlocked.Exchange(ref _late, time.GetTimestamp());

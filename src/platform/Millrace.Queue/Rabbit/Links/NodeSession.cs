@@ -22,7 +22,7 @@ internal sealed class NodeSession : IAsyncDisposable
     private readonly RabbitQueueOptions _options;
     private readonly Action<TimeSpan> _confirmed;
     private readonly Task _probing;
-    private volatile bool _isBlocked;
+    private volatile string? _alarm;
 
     private NodeSession(
         NodeAddress address, IConnection publishing, IConnection consuming, RabbitQueueOptions options,
@@ -53,7 +53,10 @@ internal sealed class NodeSession : IAsyncDisposable
     public CancellationToken Ended { get; }
 
     /// <summary>Whether the broker has blocked publishing because of a memory or disk alarm.</summary>
-    public bool IsBlocked => _isBlocked;
+    public bool IsBlocked => _alarm is not null;
+
+    /// <summary>The resource whose alarm blocks publishing, or null.</summary>
+    public string? Alarm => _alarm;
 
     /// <summary>Opens both connections.</summary>
     public static async Task<NodeSession> OpenAsync(
@@ -126,18 +129,11 @@ internal sealed class NodeSession : IAsyncDisposable
     // This task is not awaited. It completes when the channel is lost and cannot fail.
     private async Task PropagateChannelLossAsync(ConfirmChannel publisher) => await MarkLostAsync(await publisher.Lost);
 
-    private void SubscribeToBlockedEvents(Action changed)
+    private void SubscribeToBlockedEvents(Action changed) => BrokerAlarm.Watch(_publishing, resource =>
     {
-        _publishing.ConnectionBlockedAsync += (_, _) => SetBlockedAsync(true, changed);
-        _publishing.ConnectionUnblockedAsync += (_, _) => SetBlockedAsync(false, changed);
-    }
-
-    private Task SetBlockedAsync(bool isBlocked, Action changed)
-    {
-        _isBlocked = isBlocked;
+        _alarm = resource;
         changed();
-        return Task.CompletedTask;
-    }
+    });
 
     private Task MarkLostAsync(string reason) => _lost.TrySetResult(reason) ? _ended.CancelAsync() : Task.CompletedTask;
 

@@ -23,6 +23,7 @@ public sealed partial class RabbitBroker : IAsyncDisposable
     private readonly SemaphoreSlim _declaring = new(1, 1);
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
+    private volatile string? _ledgerAlarm;
     private int _started;
     private int _turn;
 
@@ -42,6 +43,7 @@ public sealed partial class RabbitBroker : IAsyncDisposable
         _nodes = [.. _options.Nodes.Select(node => new BrokerNode(
             new NodeAddress(node, _options), _options, metrics, time, random, DeclareAsync, NotifyChanged,
             RecordResponse, logger))];
+        metrics.ObserveAlarm(() => IsConnected, () => Alarm);
     }
 
     /// <summary>A message that lists why each node is unavailable, or null if at least one node is available.</summary>
@@ -75,6 +77,25 @@ public sealed partial class RabbitBroker : IAsyncDisposable
             return sessions.Count > 0 && sessions.TrueForAll(session => session.IsBlocked);
         }
     }
+
+    /// <summary>The resource for which the cluster has raised an alarm, or null if no alarm is known.</summary>
+    internal string? Alarm
+    {
+        get
+        {
+            if (!IsConnected) return null;
+            return _nodes.Select(node => node.Session?.Alarm).FirstOrDefault(alarm => alarm is not null)
+                ?? _ledgerAlarm;
+        }
+    }
+
+    private bool IsConnected => Array.Exists(_nodes, node => node.Session is not null);
+
+    /// <summary>
+    /// Records the alarm that blocks the poison ledger's connection, or null. That connection publishes regularly, so
+    /// it reveals an alarm in an idle region too.
+    /// </summary>
+    internal void SetLedgerAlarm(string? resource) => _ledgerAlarm = resource;
 
     /// <summary>Starts connecting to the nodes. Further calls have no effect.</summary>
     public void Start()

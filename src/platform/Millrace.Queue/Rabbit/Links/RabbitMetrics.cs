@@ -71,6 +71,16 @@ public sealed class RabbitMetrics
         description:
             "Whether this process has fallen behind in reading the shared log of kernel crashes (1) or not (0).");
 
+    internal void ObserveAlarm(Func<bool> isConnected, Func<string?> alarm) => _meter.CreateObservableGauge(
+        "millrace.queue.rabbit.alarm", () => isConnected() ? MeasureAlarm(alarm() ?? "") : [],
+        description: "Whether RabbitMQ blocks publishers for lack of `memory` or `disk` space (1) or not (0).");
+
+    private static IEnumerable<Measurement<int>> MeasureAlarm(string alarm) =>
+        from resource in new[] { BrokerAlarm.Memory, BrokerAlarm.Disk }
+        select new Measurement<int>(
+            alarm.Contains(resource, StringComparison.Ordinal) ? 1 : 0,
+            new KeyValuePair<string, object?>("resource", resource));
+
     internal void RecordPoisonReplaced() => _poisonReplaced.Add(1);
 
     internal void RecordPoisonRestored(int events) => _poisonRestored.Add(events);

@@ -67,12 +67,19 @@ internal sealed partial class PoisonLogFollower(
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(node.Ended, cancellationToken);
         var connection = await node.Address.ConnectAsync("millrace poison", ended.Token);
+        string? alarm = null;
+        BrokerAlarm.Watch(connection, resource =>
+        {
+            alarm = resource;
+            broker.SetLedgerAlarm(resource);
+        });
         try
         {
             var log = await PoisonChannel.OpenAsync(
                 connection, broker.Topology.PoisonStream, options.CallTimeout, time, logger, ended.Token);
             log.Notices = Notices;
             await log.CatchUpAsync(replica.BeginReading(), ended.Token);
+            broker.SetLedgerAlarm(alarm);
             RecordCaughtUp();
             while (true)
             {
@@ -92,6 +99,8 @@ internal sealed partial class PoisonLogFollower(
         finally
         {
             await NodeSession.CloseAsync(connection, time);
+            // A blocked connection times out. Its alarm stays in effect until a later connection is not blocked.
+            broker.SetLedgerAlarm(alarm);
         }
     }
 
