@@ -9,7 +9,7 @@ public sealed record MeasuredAvailability(
     [property: Description("Describes the responses that are excluded.")] string Apart,
     [property: Description("The last 5 minutes, 1 hour and 30 days.")] IReadOnlyList<MeasuredWindow> Windows)
 {
-    [Description("The target fraction of successful responses.")]
+    [Description("The target for clientAvailability.")]
     public double? Objective { get; init; }
 
     internal static MeasuredAvailability Create(AvailabilityMeasure measure, IEnumerable<ResponseWindowSnapshot> read)
@@ -35,15 +35,26 @@ public sealed record MeasuredWindow(
         + "and negative if it is exceeded.")]
     public double? BudgetLeft { get; init; }
 
+    [Description("good / (good + bad + shed), the availability that clients experience. Omitted if all are 0.")]
+    public double? ClientAvailability { get; init; }
+
+    [Description("The remaining error budget if shed requests count as failures.")]
+    public double? ClientBudgetLeft { get; init; }
+
     internal static MeasuredWindow Create(ResponseWindowSnapshot window, double? objective)
     {
         var (counts, since) = (window.Counts, DateTime.UnixEpoch.AddSeconds(window.Since.ToUnixTimeSeconds()));
         return new(window.Window, since, window.IsWhole, counts.Good, counts.Bad, counts.Shed, counts.Unheard)
         {
             Availability = RoundDown(counts.Availability),
-            BudgetLeft = objective is { } promised ? RoundDown(counts.GetRemainingBudget(promised)) : null,
+            BudgetLeft = GetBudgetLeft(counts, objective),
+            ClientAvailability = RoundDown(counts.ForClients().Availability),
+            ClientBudgetLeft = GetBudgetLeft(counts.ForClients(), objective),
         };
     }
+
+    private static double? GetBudgetLeft(ResponseCounts counts, double? objective) =>
+        objective is { } promised ? RoundDown(counts.GetRemainingBudget(promised)) : null;
 
     // Rounds down so that 1 always means that nothing failed. The small tolerance absorbs floating-point error.
     private static double? RoundDown(double? share) =>

@@ -10,8 +10,7 @@ public enum ResponseKind
     Bad,
 
     /// <summary>
-    /// The request was rejected because of overload. Overload concerns throughput rather than availability, so these
-    /// responses are reported separately.
+    /// The request was rejected because of overload. This is not a fault of the service, but a client sees a failure.
     /// </summary>
     Shed,
 
@@ -35,6 +34,9 @@ public readonly record struct ResponseCounts(long Good, long Bad, long Shed, lon
     /// <param name="objective">The target fraction of good responses, between 0 and 1 exclusive.</param>
     public double? GetRemainingBudget(double objective) =>
         Eligible == 0 ? null : 1 - (Bad / ((1 - objective) * Eligible));
+
+    /// <summary>Returns the counts as clients experience them, in which shed requests are failures.</summary>
+    public ResponseCounts ForClients() => this with { Bad = Bad + Shed, Shed = 0 };
 
     /// <summary>Returns these counts with one response added.</summary>
     public ResponseCounts With(ResponseKind kind) => kind switch

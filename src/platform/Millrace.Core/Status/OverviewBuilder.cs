@@ -117,7 +117,8 @@ public sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
 
     private IEnumerable<string> GetWarnings(AvailabilityWindow recent, IReadOnlyList<RegionEdge> edges)
     {
-        if (recent.Availability < Objective) yield return "Availability in the last 5 minutes is below the objective.";
+        if (recent.ClientAvailability < Objective)
+            yield return "Availability in the last 5 minutes is below the objective.";
         if (recent.Shed > 0) yield return "Requests were rejected in the last 5 minutes because of overload.";
         foreach (var edge in edges.Where(edge => !edge.Reporting))
             yield return $"The edge '{edge.Name}' has stopped reporting.";
@@ -127,7 +128,11 @@ public sealed class OverviewBuilder(RegionReports region, DateTimeOffset now)
     private static AvailabilityWindow ToWindow(string name, TrafficCounts sum)
     {
         var counts = new ResponseCounts(sum.Good, sum.Bad, sum.Shed, 0);
-        return new(name, sum.Good, sum.Bad, sum.Shed, counts.Availability, counts.GetRemainingBudget(Objective));
+        return new(name, sum.Good, sum.Bad, sum.Shed, counts.Availability, counts.GetRemainingBudget(Objective))
+        {
+            ClientAvailability = counts.ForClients().Availability,
+            ClientBudgetRemaining = counts.ForClients().GetRemainingBudget(Objective),
+        };
     }
 
     private static TrafficCounts Sum(IEnumerable<TrafficCounts> minutes) =>

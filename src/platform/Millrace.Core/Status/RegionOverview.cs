@@ -18,7 +18,7 @@ public sealed record RegionOverview
     [Description("Time of the latest report from any edge.")]
     public required DateTimeOffset? ReportedAt { get; init; }
 
-    [Description("Target availability, as a fraction.")]
+    [Description("Target for clientAvailability, as a fraction.")]
     public required double Objective { get; init; }
 
     [Description("Number of edges that are connected to the management service. Release 0.2 and earlier are counted "
@@ -52,9 +52,16 @@ public sealed record AvailabilityWindow(
     [property: Description("5m, 1h or 30d.")] string Window,
     [property: Description("Successful responses and client errors.")] long Good,
     [property: Description("Failures of the service.")] long Bad,
-    [property: Description("Requests rejected because of overload, which do not affect availability.")] long Shed,
+    [property: Description("Requests rejected because of overload.")] long Shed,
     [property: Description("good / (good + bad). Null if there were no requests.")] double? Availability,
-    [property: Description("Unused fraction of the error budget. Negative if exceeded.")] double? BudgetRemaining);
+    [property: Description("Unused fraction of the error budget. Negative if exceeded.")] double? BudgetRemaining)
+{
+    [Description("good / (good + bad + shed), the availability that clients experience. Null without requests.")]
+    public double? ClientAvailability { get; init; }
+
+    [Description("Unused fraction of the error budget if shed requests count as failures.")]
+    public double? ClientBudgetRemaining { get; init; }
+}
 
 public sealed record BlockedImages(
     [property: Description("Images that get 503 because their conversion was interrupted repeatedly.")] int Held,

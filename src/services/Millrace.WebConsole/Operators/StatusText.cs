@@ -15,14 +15,14 @@ internal static class StatusText
         : "No current data";
 
     /// <summary>Rounds down, so that 100% always means that nothing failed.</summary>
-    public static string Availability(AvailabilityWindow window) => window.Availability switch
+    public static string Availability(AvailabilityWindow window) => window.ClientAvailability switch
     {
         null => "No requests",
         1 => "100%",
         { } share => Format.Percent(Math.Floor((share * RoundingScale) + Tolerance) / RoundingScale, 3),
     };
 
-    public static string Budget(AvailabilityWindow window) => window.BudgetRemaining switch
+    public static string Budget(AvailabilityWindow window) => window.ClientBudgetRemaining switch
     {
         null => "",
         < 0 => "Below the objective",

@@ -19,6 +19,7 @@ public sealed class ServiceInfoTests
             Assert.Equal("2026-11-30T14:47:30Z", window.GetProperty("since").GetString());
             Assert.False(window.GetProperty("whole").GetBoolean());
             Assert.False(window.TryGetProperty("availability", out _));
+            Assert.False(window.TryGetProperty("clientAvailability", out _));
             Assert.False(window.TryGetProperty("budgetLeft", out _));
         });
     }
@@ -43,6 +44,24 @@ public sealed class ServiceInfoTests
         Assert.Equal((false, 0.9995, 0.5), ReadValues(windows[1]));
         Assert.Equal(1, windows[1].GetProperty("shed").GetInt64());
         Assert.Equal((false, 0.9995, 0.5), ReadValues(windows[2]));
+    }
+
+    [Theory]
+    [InlineData(0, 1, 1)]
+    [InlineData(3, 0.25, -749)]
+    public void Serialize_CountsShedRequestsOnlyAgainstClientAvailability(int shed, double experienced, double budget)
+    {
+        var counters = new ResponseCounters(_time);
+        var counter = counters.GetCounter(ServiceDefinition.Edge);
+        counter.Count(ResponseKind.Good);
+        counter.Count(ResponseKind.Unheard);
+        for (var count = 0; count < shed; count++) counter.Count(ResponseKind.Shed);
+
+        var recent = ReadWindows(counters, ServiceDefinition.Edge)[0];
+
+        Assert.Equal((false, 1.0, 1.0), ReadValues(recent));
+        Assert.Equal(experienced, recent.GetProperty("clientAvailability").GetDouble());
+        Assert.Equal(budget, recent.GetProperty("clientBudgetLeft").GetDouble(), precision: 3);
     }
 
     [Fact]
