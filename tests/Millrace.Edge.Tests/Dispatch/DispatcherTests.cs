@@ -241,12 +241,16 @@ public sealed class DispatcherTests
         Assert.Equal(HttpStatusCode.Gone, late.StatusCode);
     }
 
-    [Fact]
-    public async Task Post_WhenQueueIsFull_IsRejected()
+    [Theory]
+    [InlineData(null, "queue is full")]
+    [InlineData("disk", "disk alarm")]
+    public async Task Post_WhenQueueIsFull_IsRejectedWithTheCause(string? alarm, string cause)
     {
-        await using var edge = await DispatchServer.StartAsync(new MemoryQueue { IsFull = true });
+        await using var edge = await DispatchServer.StartAsync(new MemoryQueue { IsFull = true, Alarm = alarm });
 
-        await (await edge.ConvertAsync()).ProblemAsync(503, "queue-full");
+        var problem = await (await edge.ConvertAsync()).ProblemAsync(503, "queue-full");
+
+        Assert.Contains(cause, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
     [Fact]

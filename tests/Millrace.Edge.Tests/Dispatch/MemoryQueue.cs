@@ -16,9 +16,17 @@ internal sealed class MemoryQueue : ITicketQueue
 
     public int Cells { get; set; } = 1;
 
+    public string? Alarm { get; set; }
+
+    /// <summary>A backlog to report instead of the real one.</summary>
+    public IReadOnlyList<LaneHealth>? Backlog { get; set; }
+
     public IReadOnlyList<CellHealth> Health =>
         [.. Enumerable.Range(0, Cells).Select(
-            cell => new CellHealth(cell, HasLeader, HasLeader ? "" : "No leader.", GetLanes()))];
+            cell => new CellHealth(cell, HasLeader, HasLeader ? "" : "No leader.", Backlog ?? GetLanes())
+            {
+                Alarm = Alarm,
+            })];
 
     public async Task<EnqueueOutcome> EnqueueAsync(Ticket ticket, CancellationToken cancellationToken)
     {

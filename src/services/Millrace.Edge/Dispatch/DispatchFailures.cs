@@ -1,3 +1,4 @@
+using Millrace.Core.Tickets;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;
@@ -5,8 +6,16 @@ namespace Millrace.Edge.Dispatch;
 /// <summary>Creates the outcomes for failures that the edge itself detects.</summary>
 internal static class DispatchFailures
 {
-    public static ConversionOutcome Create(ConversionFailure failure, ConversionTiming timing = default) =>
-        ConversionOutcome.From(failure, GetMessage(failure), timing);
+    public static ConversionOutcome Create(ConversionFailure failure) =>
+        ConversionOutcome.From(failure, GetMessage(failure), default);
+
+    /// <summary>Creates the outcome of a dispatched conversion. It names an alarm that blocked the ticket.</summary>
+    public static ConversionOutcome Create(ConversionFailure failure, ConversionTiming timing, ITicketQueue queue)
+    {
+        var isNotQueued = failure is ConversionFailure.QueueFull or ConversionFailure.QueueUnavailable;
+        var alarm = isNotQueued ? CellHealth.DescribeAlarm(queue.Health) : null;
+        return ConversionOutcome.From(failure, alarm ?? GetMessage(failure), timing);
+    }
 
     private static string GetMessage(ConversionFailure failure) => failure switch
     {

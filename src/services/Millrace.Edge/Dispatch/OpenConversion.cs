@@ -213,7 +213,7 @@ internal sealed class OpenConversion
         if (failure is ConversionFailure.QueueDeadline or ConversionFailure.QueueUnavailable)
             _services.Metrics.Expired();
         if (failure is ConversionFailure.Quarantined) _services.Metrics.RejectedQuarantined();
-        _completion.TrySetResult(DispatchFailures.Create(failure, timing));
+        _completion.TrySetResult(DispatchFailures.Create(failure, timing, _services.Queue));
     }
 
     private void RecordTimings(Guid worker, ConvertedImage image, ConversionTiming timing)

@@ -31,10 +31,9 @@ internal sealed class EdgeReportFactory(
             new BlockedImages(entries.Count(entry => entry.HeldUntil is not null), quarantined.Count));
     }
 
-    // The backlog of an unhealthy cell is unknown.
     private static IEnumerable<LaneReport> GetLanes(IReadOnlyList<CellHealth> cells) =>
         from cell in cells
-        where cell.IsHealthy
+        where cell.IsHealthy && cell.IsBacklogKnown
         from lane in cell.Lanes
         group lane by lane.Lane into same
         select new LaneReport(
@@ -45,8 +44,7 @@ internal sealed class EdgeReportFactory(
         if (ledger.LagReason is { } lag) yield return $"The list of quarantined images is out of date: {lag}";
         if (quarantined > EdgeReport.ItemsMax)
             yield return $"More than {EdgeReport.ItemsMax} images are quarantined. Only the latest are listed.";
-        foreach (var cell in cells.Where(cell => !cell.IsHealthy))
-            yield return $"Queue cell {cell.Cell} is unavailable: {cell.Reason}";
+        foreach (var warning in QueueWarnings.Find(cells)) yield return warning;
     }
 
     private static WorkerReport ToReport(FleetMember member) =>

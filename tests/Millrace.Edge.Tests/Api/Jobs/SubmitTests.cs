@@ -287,16 +287,20 @@ public sealed class SubmitTests
         Assert.Equal(Lane.Bulk, (await server.Queue.TakeAsync()).Lane);
     }
 
-    [Fact]
-    public async Task Post_WhenQueueIsFull_Returns503AndStoresNothing()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("memory")]
+    public async Task Post_WhenQueueIsFull_Returns503AndStoresNothing(string? alarm)
     {
         var parts = new JobServerParts();
+        parts.Queue.Alarm = alarm;
         parts.Queue.IsFull = true;
         await using var server = await JobServer.StartAsync(parts);
 
         var response = await server.SubmitAsync();
 
-        await response.ProblemAsync(503, "queue-full");
+        var detail = (await response.ProblemAsync(503, "queue-full")).GetProperty("detail").GetString()!;
+        Assert.Equal(alarm is not null, detail.Contains("memory alarm", StringComparison.Ordinal));
         Assert.NotNull(response.Headers.RetryAfter);
         Assert.Empty(server.Store.Keys);
     }

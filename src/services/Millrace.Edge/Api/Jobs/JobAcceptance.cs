@@ -151,8 +151,7 @@ internal sealed partial class JobAcceptance(
         {
             record = await StoreObjectsAsync(draft, cancellationToken);
             isQueued = await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored;
-            if (!isQueued)
-                return new(record, Problem.Create(ProblemKinds.QueueFull) with { RetryAfter = FaultRetry }, false);
+            if (!isQueued) return new(record, CreateQueueProblem(ProblemKinds.QueueFull), false);
             await objects.MarkOpenAsync(record.Tenant, record.Id, cancellationToken);
             return new(record, null, true);
         }
@@ -246,14 +245,17 @@ internal sealed partial class JobAcceptance(
     private Problem ToProblem(Exception exception, Guid id)
     {
         LogNotAccepted(id, exception);
+        if (exception is QueueFailedException) return CreateQueueProblem(ProblemKinds.QueueUnavailable);
         var kind = exception switch
         {
-            QueueFailedException => ProblemKinds.QueueUnavailable,
             ObjectStoreException { Fault: ObjectStoreFault.Full } => ProblemKinds.StoreFull,
             _ => ProblemKinds.StoreUnavailable,
         };
         return Problem.Create(kind) with { RetryAfter = FaultRetry };
     }
+
+    private Problem CreateQueueProblem(ProblemKind kind) =>
+        Problem.Create(kind, CellHealth.DescribeAlarm(queue.Health) ?? "") with { RetryAfter = FaultRetry };
 
     private static Problem Pending() =>
         Problem.Create(ProblemKinds.IdempotencyPending) with { RetryAfter = PendingRetry };
