@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Billing.Archive;
+using Millrace.Testing;
 
 namespace Millrace.Billing.Tests;
 
@@ -54,6 +55,23 @@ public sealed class BillingMetricsTests : IDisposable
 
         Assert.Equal((0, 0), (this["unsealed.age"], this["complaints"]));
         Assert.Equal((1, 1), (this["hours"], this["answers"]));
+    }
+
+    [Fact]
+    public void ProblemGauges_AreZeroOnlyAfterARunWithoutProblems()
+    {
+        var metrics = new BillingMetrics(Factory, _office.Time);
+        Assert.Empty(Gauges.Read(Factory, "millrace.billing.complaints"));
+        Assert.Empty(Gauges.Read(Factory, "millrace.billing.archive.left"));
+        metrics.RecordReport(new([], []) { Sealing = new(0, 0, null) });
+        metrics.RecordReport(new([], []));
+        Assert.Equal((0, 0), (this["complaints"], this["archive.left"]));
+
+        metrics.RecordRun("seal", isGood: false, TimeSpan.Zero);
+        metrics.RecordRun("archive", isGood: false, TimeSpan.Zero);
+
+        Assert.Equal(1, this["complaints"]);
+        Assert.Empty(Gauges.Read(Factory, "millrace.billing.archive.left"));
     }
 
     private double this[string name]

@@ -16,7 +16,7 @@ public sealed class MeteringMetrics
     private readonly Counter<long> _lost;
     private readonly Counter<long> _dropped;
     private readonly Histogram<double> _shipments;
-    private double _clockOffset;
+    private double _clockOffset = double.NaN;
 
     public MeteringMetrics(IMeterFactory factory)
     {
@@ -38,7 +38,7 @@ public sealed class MeteringMetrics
             .InitializeToZero("store", "ledger");
         _shipments = _meter.CreateHistogram<double>(
             "millrace.metering.shipment.duration", "s", "Duration of usage record uploads, by destination.");
-        _meter.CreateObservableGauge("millrace.metering.clock.offset", () => Volatile.Read(ref _clockOffset), "s",
+        _meter.CreateObservableGauge("millrace.metering.clock.offset", ObserveClockOffset, "s",
             "How far the object store's clock is ahead of the local clock.");
     }
 
@@ -73,4 +73,10 @@ public sealed class MeteringMetrics
     }
 
     internal void SetClockOffset(TimeSpan offset) => Volatile.Write(ref _clockOffset, offset.TotalSeconds);
+
+    private IEnumerable<Measurement<double>> ObserveClockOffset()
+    {
+        var offset = Volatile.Read(ref _clockOffset);
+        return double.IsNaN(offset) ? [] : [new(offset)];
+    }
 }

@@ -8,14 +8,16 @@ namespace Millrace.Billing;
 /// </summary>
 public sealed class BillingMetrics
 {
+    private const int Unknown = -1;
+
     private readonly TimeProvider _time;
     private readonly Counter<long> _rounds;
     private readonly Counter<long> _hours;
     private readonly Counter<long> _answers;
     private readonly Histogram<double> _duration;
     private SealingState _sealing;
-    private int _complaints;
-    private int _daysLeft;
+    private int _complaints = Unknown;
+    private int _daysLeft = Unknown;
 
     public BillingMetrics(IMeterFactory factory, TimeProvider time)
     {
@@ -48,6 +50,10 @@ public sealed class BillingMetrics
         var tag = new KeyValuePair<string, object?>("act", act);
         _rounds.Add(1, tag, new KeyValuePair<string, object?>("outcome", isGood ? "done" : "failed"));
         _duration.Record(time.TotalSeconds, tag);
+        if (isGood) return;
+        // A failed run has no report. Its failure is the one problem that is known.
+        if (act == "seal") Volatile.Write(ref _complaints, 1);
+        else Volatile.Write(ref _daysLeft, Unknown);
     }
 
     internal void RecordReport(BillingReport report)
@@ -67,10 +73,16 @@ public sealed class BillingMetrics
     {
         meter.CreateObservableGauge("millrace.billing.unsealed.age", GetUnsealedAge, "s",
             "Time since the oldest unfinalized hour of usage was due to be finalized, or 0 if no hour is overdue.");
-        meter.CreateObservableGauge("millrace.billing.complaints", () => Volatile.Read(ref _complaints), "{complaint}",
+        meter.CreateObservableGauge("millrace.billing.complaints", () => Observe(ref _complaints), "{complaint}",
             "Number of distinct problems that prevented hourly usage from being finalized in the last run.");
-        meter.CreateObservableGauge("millrace.billing.archive.left", () => Volatile.Read(ref _daysLeft), "{day}",
+        meter.CreateObservableGauge("millrace.billing.archive.left", () => Observe(ref _daysLeft), "{day}",
             "Number of days that were due for archiving but were skipped in the last run.");
+    }
+
+    private static IEnumerable<Measurement<int>> Observe(ref int count)
+    {
+        var value = Volatile.Read(ref count);
+        return value == Unknown ? [] : [new(value)];
     }
 
     // Returns how long the next hour has been overdue for sealing. The value is computed from the current time, so it

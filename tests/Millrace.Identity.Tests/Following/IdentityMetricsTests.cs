@@ -1,7 +1,9 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using Millrace.Identity.Following;
+using Millrace.Testing;
 
 namespace Millrace.Identity.Tests.Following;
 
@@ -33,5 +35,18 @@ public sealed class IdentityMetricsTests
         Assert.All(seen.Values, count => Assert.Equal(0, count));
         metrics.RecordSnapshot(SnapshotCause.OldCopy);
         Assert.Equal(1, seen["old-copy"]);
+    }
+
+    [Fact]
+    public void Gauges_BeforeTheFirstContact_ReportAGrowingAgeAndNoLag()
+    {
+        using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+        var (factory, time) = (services.GetRequiredService<IMeterFactory>(), new FakeTimeProvider());
+        _ = new IdentityMetrics(factory, new IdentityCache(Options.Create(new IdentityOptions()), time));
+
+        time.Advance(TimeSpan.FromMinutes(3));
+
+        Assert.Equal([180], Gauges.Read(factory, "millrace.identity.age"));
+        Assert.Empty(Gauges.Read(factory, "millrace.identity.behind"));
     }
 }

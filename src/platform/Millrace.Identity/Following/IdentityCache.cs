@@ -8,6 +8,7 @@ public sealed class IdentityCache(IOptions<IdentityOptions> options, TimeProvide
 {
     private readonly FreshnessRules _rules = new(options.Value.AlarmAge, options.Value.MaxStaleness);
     private readonly Lock _lock = new();
+    private readonly long _createdAt = time.GetTimestamp();
     private volatile IdentityTable? _table;
     private long _lastContactAt;
     private TimeSpan? _initialAge;
@@ -37,6 +38,9 @@ public sealed class IdentityCache(IOptions<IdentityOptions> options, TimeProvide
             lock (_lock) return _initialAge + time.GetElapsedTime(_lastContactAt);
         }
     }
+
+    /// <summary>The same as <see cref="Age"/>, but the time since startup until a table is loaded.</summary>
+    internal TimeSpan TimeWithoutContact => Age ?? time.GetElapsedTime(_createdAt);
 
     public TimeSpan? TimeSinceSync => _table is { } table && table.AppliedRevision >= Head ? Age : null;
 

@@ -38,10 +38,10 @@ internal sealed class IdentityMetrics
                 "Reads and writes of the file that caches tenant data on disk, by outcome.")
             .InitializeToZero("outcome", "read", "refused", "written", "failed");
         meter.CreateObservableGauge(
-            "millrace.identity.age", () => ObserveAge(known), "s",
-            "Time since the last contact with the management service.");
+            "millrace.identity.age", () => known.TimeWithoutContact.TotalSeconds, "s",
+            "Time since the last contact with the management service, or since startup if there was none.");
         meter.CreateObservableGauge(
-            "millrace.identity.behind", () => GetLag(known), "{revision}", "Replication lag, in revisions.");
+            "millrace.identity.behind", () => ObserveLag(known), "{revision}", "Replication lag, in revisions.");
         meter.CreateObservableUpDownCounter(
             "millrace.identity.entries", () => known.Table?.Count ?? 0, "{entry}",
             "Number of plans, tenants and API keys cached by this process.");
@@ -80,10 +80,8 @@ internal sealed class IdentityMetrics
         _ => throw new ArgumentOutOfRangeException(nameof(cause), cause, "Unknown snapshot cause."),
     };
 
-    private static IEnumerable<Measurement<double>> ObserveAge(IdentityCache known) =>
-        known.Age is { } age ? [new Measurement<double>(age.TotalSeconds)] : [];
-
-    private static long GetLag(IdentityCache known) => Math.Max(0, known.Head - (known.Table?.AppliedRevision ?? 0));
+    private static IEnumerable<Measurement<long>> ObserveLag(IdentityCache known) =>
+        known.Table is { } table ? [new(Math.Max(0, known.Head - table.AppliedRevision))] : [];
 }
 
 /// <summary>The reason for loading a full snapshot.</summary>
