@@ -31,7 +31,13 @@ internal static class SharedOriginals
         services.AddSingleton(provider => new SharedOriginalsStore(
             provider.GetRequiredKeyedService<S3ObjectStore>(BucketSection),
             provider.GetRequiredService<IOptions<SharedOriginalsOptions>>().Value.Region));
+        services.AddSingleton<IHostedService>(
+            provider => ActivatorUtilities.CreateInstance<S3LifecycleCheck>(provider, FindBucket(provider)!));
     }
+
+    /// <summary>Returns the shared bucket, or null if none is configured.</summary>
+    public static S3ObjectStore? FindBucket(IServiceProvider services) =>
+        services.GetKeyedService<S3ObjectStore>(BucketSection);
 
     private static S3ObjectStoreOptions ReadBucket(IConfiguration configuration) =>
         configuration.GetSection(BucketSection).Read<S3ObjectStoreOptions>() ?? new();

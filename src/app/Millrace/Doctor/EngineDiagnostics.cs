@@ -1,4 +1,6 @@
+using Millrace.Core.Objects;
 using Millrace.Core.Usage;
+using Millrace.Hosting.Roles;
 using Millrace.Ledger.Dynamo;
 using Millrace.Management.Store;
 using Millrace.Queue.Rabbit;
@@ -19,7 +21,9 @@ internal static class EngineDiagnostics
         IServiceProvider services)
     {
         if (services.GetService<S3ObjectStore>() is { } bucket)
-            yield return ("bucket", async token => ToWarnings("bucket", await bucket.GetWarningsAsync(token)));
+            yield return ("bucket", token => CheckBucketAsync("bucket", bucket, token));
+        if (SharedOriginals.FindBucket(services) is { } shared)
+            yield return ("bucket of originals", token => CheckBucketAsync("bucket of originals", shared, token));
         if (services.GetService<DynamoLedger>() is { } table)
             yield return ("table of ledger", token => CheckTableAsync(table, token));
         var settings = services.GetRequiredService<IConfiguration>().GetSection("Management:Store");
@@ -33,7 +37,8 @@ internal static class EngineDiagnostics
     {
         var nodes = await brokers.CheckNodesAsync(cancellationToken);
         var (fit, misfits) = await brokers.CheckQueuesAsync(cancellationToken);
-        var letters = fit == 0 ? null : await brokers.CheckDeadLetterQueueAsync(cancellationToken);
+        var canPublish = fit > 0 && !nodes.Any(node => node.IsBlocked);
+        var letters = canPublish ? await brokers.CheckDeadLetterQueueAsync(cancellationToken) : null;
         return
         [
             .. nodes.Select(ToFinding),
@@ -50,6 +55,23 @@ internal static class EngineDiagnostics
         { Advice: { } advice } => Finding.Warning($"broker {node.Node}", $"{node.Server}: {advice}"),
         _ => Finding.Ok($"broker {node.Node}", node.Server),
     };
+
+    private static async Task<IReadOnlyList<Finding>> CheckBucketAsync(
+        string part, S3ObjectStore bucket, CancellationToken cancellationToken)
+    {
+        var warnings = ToWarnings(part, await bucket.GetWarningsAsync(cancellationToken));
+        try
+        {
+            var rules = await bucket.FindDestructiveRulesAsync(cancellationToken);
+            return [.. rules.Select(rule => Finding.Error(part, rule)), .. warnings];
+        }
+        catch (ObjectStoreException exception)
+        {
+            var advice = "Whether a lifecycle rule deletes originals or usage is unknown. This check needs the "
+                + $"permission s3:GetLifecycleConfiguration. {exception.Message}";
+            return [Finding.Warning(part, advice), .. warnings];
+        }
+    }
 
     private static async Task<IReadOnlyList<Finding>> CheckTableAsync(
         DynamoLedger table, CancellationToken cancellationToken)

@@ -1,20 +1,45 @@
+using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Checks for bucket settings that cause storage costs to grow over time.</summary>
+/// <summary>Checks for bucket settings that delete data, or cause storage costs to grow over time.</summary>
 internal static class S3BucketAdvisor
 {
+    // Millrace cannot recreate the objects whose keys start with these prefixes.
+    private static readonly (string Prefix, string Contents)[] Irreplaceable =
+        [("original", "originals"), ("usage/", "unbilled usage"), ("billing/", "billing records")];
+
+    /// <summary>Describes each lifecycle rule that would delete irreplaceable objects.</summary>
+    public static async Task<IReadOnlyList<string>> FindDestructiveRulesAsync(
+        IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
+    {
+        var rules = await GetLifecycleRulesAsync(client, options, cancellationToken);
+        return
+        [
+            .. from rule in rules.Where(ExpiresCurrentObjects)
+               let contents = string.Join(", ", GetMatchedContents(rule, options.Prefix))
+               where contents.Length > 0
+               select $"The lifecycle rule '{rule.Id}' of the bucket '{options.Bucket}' deletes data that cannot be "
+                   + $"recreated: {contents}. Remove the rule's expiration, or limit the rule to another prefix.",
+        ];
+    }
+
     /// <summary>Returns a warning for each problem, including the command that fixes it.</summary>
     public static async Task<IReadOnlyList<string>> GetWarningsAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
         // In a write-once archive, versioning is enabled deliberately and needs no warning.
         if (options.WriteOnce || !await IsVersioningEnabledAsync(client, options, cancellationToken)) return [];
-        if (await GetLifecycleRulesAsync(client, options, cancellationToken) is not { } rules
-            || rules.Exists(ExpiresOldVersions))
+        try
         {
+            var rules = await GetLifecycleRulesAsync(client, options, cancellationToken);
+            if (rules.Exists(ExpiresOldVersions)) return [];
+        }
+        catch (Exception exception) when (S3Failure.IsRequestFailure(exception))
+        {
+            // The check for destructive rules reports that the rules cannot be read.
             return [];
         }
         return [$"The bucket '{options.Bucket}' has versioning enabled but no lifecycle rule that expires old "
@@ -32,6 +57,34 @@ internal static class S3BucketAdvisor
     private static bool ExpiresOldVersions(LifecycleRule rule) =>
         rule.Status == LifecycleRuleStatus.Enabled && rule.NoncurrentVersionExpiration is not null;
 
+    // Millrace does not tag objects, so a rule that requires a tag matches none of them.
+    private static bool ExpiresCurrentObjects(LifecycleRule rule)
+    {
+        var expires = rule.Expiration is { Days: > 0 } or { Date: not null };
+        var requiresTag = GetConditions(rule).Exists(one => one is LifecycleTagPredicate { Tag.Key: [_, ..] });
+        return rule.Status == LifecycleRuleStatus.Enabled && expires && !requiresTag;
+    }
+
+    private static IEnumerable<string> GetMatchedContents(LifecycleRule rule, string storePrefix)
+    {
+#pragma warning disable CS0618 // Stores return the deprecated form of a rule if it was created in that form.
+        var prefix = GetConditions(rule).OfType<LifecyclePrefixPredicate>().FirstOrDefault()?.Prefix ?? rule.Prefix;
+#pragma warning restore CS0618
+        return Irreplaceable.Where(kind => Overlap(prefix ?? "", storePrefix + kind.Prefix))
+            .Select(kind => kind.Contents);
+    }
+
+    private static bool Overlap(string one, string other) =>
+        one.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(one, StringComparison.Ordinal);
+
+    private static List<LifecycleFilterPredicate> GetConditions(LifecycleRule rule) =>
+        rule.Filter?.LifecycleFilterPredicate switch
+        {
+            LifecycleAndOperator all => all.Operands ?? [],
+            { } single => [single],
+            null => [],
+        };
+
     private static async Task<bool> IsVersioningEnabledAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
@@ -48,8 +101,8 @@ internal static class S3BucketAdvisor
         }
     }
 
-    // Returns null if the rules cannot be read.
-    private static async Task<List<LifecycleRule>?> GetLifecycleRulesAsync(
+    // A store that does not implement lifecycle rules has none.
+    private static async Task<List<LifecycleRule>> GetLifecycleRulesAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
         try
@@ -58,13 +111,10 @@ internal static class S3BucketAdvisor
             var told = await client.GetLifecycleConfigurationAsync(request, cancellationToken);
             return told.Configuration?.Rules ?? [];
         }
-        catch (AmazonS3Exception exception) when (exception.ErrorCode == "NoSuchLifecycleConfiguration")
+        catch (AmazonS3Exception exception) when (
+            exception is { ErrorCode: "NoSuchLifecycleConfiguration" } or { StatusCode: HttpStatusCode.NotImplemented })
         {
             return [];
-        }
-        catch (Exception exception) when (S3Failure.IsRequestFailure(exception))
-        {
-            return null;
         }
     }
 }

@@ -63,6 +63,13 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     public Task<IReadOnlyList<string>> GetWarningsAsync(CancellationToken cancellationToken) =>
         S3BucketAdvisor.GetWarningsAsync(_client, _options, cancellationToken);
 
+    /// <summary>Describes each lifecycle rule of the bucket that would delete originals, usage or invoices.</summary>
+    /// <exception cref="ObjectStoreException">The rules cannot be read.</exception>
+    public Task<IReadOnlyList<string>> FindDestructiveRulesAsync(CancellationToken cancellationToken) =>
+        _retries.RunAsync(
+            $"read the lifecycle rules of the bucket '{_options.Bucket}'",
+            silence => S3BucketAdvisor.FindDestructiveRulesAsync(_client, _options, silence.Token), cancellationToken);
+
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {

@@ -28,6 +28,7 @@ public static class S3StoreServices
         services.AddSingleton<IObjectStore>(
             provider => provider.WithMetrics(provider.GetRequiredService<S3ObjectStore>()));
         services.AddHostedService<S3StartupCheck>();
+        services.AddHostedService<S3LifecycleCheck>();
         return services;
     }
 }
