@@ -9,24 +9,28 @@ internal static class MetricsPage
 
         Each process serves the metrics of its own components at `/metrics`, together with the standard metrics of
         ASP.NET Core and the .NET runtime. The tables give the Prometheus name and the instrument name, which OTLP
-        export uses. A histogram appears only after its first measurement. [Monitoring](../operate/monitoring.md)
-        explains which metrics to watch. A *kernel* is a sandboxed process that converts images.
+        export uses. A histogram appears only after its first measurement, and a gauge only while its value is known.
+        [Monitoring](../operate/monitoring.md) explains which metrics to watch. A *kernel* is a sandboxed process that
+        converts images.
         """;
 
     // Labels that no InitializeToZero call next to the instrument name declares.
     private static readonly Dictionary<string, string[]> OtherLabels = new()
     {
         ["millrace.billing.round.duration"] = ["act"],
+        ["millrace.certificate.remaining"] = ["setting"],
         ["millrace.edge.conversion.duration"] = ["source", "result"],
         ["millrace.ledger.duration"] = ["operation", "outcome"],
         ["millrace.metering.shipment.duration"] = ["store"],
         ["millrace.metering.unshipped.age"] = ["store"],
         ["millrace.process.rejected"] = ["by"],
         ["millrace.queue.completed"] = ["lane"],
+        ["millrace.queue.consumers"] = ["lane"],
         ["millrace.queue.depth"] = ["lane"],
         ["millrace.queue.enqueued"] = ["lane"],
         ["millrace.queue.leased"] = ["lane"],
         ["millrace.queue.oldest.age"] = ["lane"],
+        ["millrace.queue.rabbit.alarm"] = ["resource"],
         ["millrace.queue.rabbit.confirm"] = ["node"],
         ["millrace.queue.refused"] = ["lane"],
         ["millrace.queue.released"] = ["lane"],

@@ -9,6 +9,13 @@ namespace Millrace.Tests.Telemetry;
 /// <summary>Verifies that metrics are exposed from startup and on the configured listener.</summary>
 public sealed partial class MetricsTests
 {
+    // These gauges have no value without a certificate, a broker, or a first upload or billing run.
+    private static readonly string[] UnknownAtFirst =
+    [
+        "millrace_certificate_remaining_seconds", "millrace_queue_consumers", "millrace_queue_rabbit_alarm",
+        "millrace_metering_clock_offset_seconds", "millrace_billing_complaints", "millrace_billing_archive_left",
+    ];
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -35,7 +42,9 @@ public sealed partial class MetricsTests
         var all = pages.ToString();
 
         AssertMatchesReference(all);
-        Assert.DoesNotContain(Monitored(), name => !all.Contains($"# TYPE {name} ", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            Monitored().Except(UnknownAtFirst), name => !all.Contains($"# TYPE {name} ", StringComparison.Ordinal));
+        Assert.DoesNotContain("millrace_queue_depth{", ofEdge, StringComparison.Ordinal);
         Assert.Matches("millrace_storage_duration_seconds_bucket{.*,le=\"0.01\"} ", all);
         Assert.Contains("cause=\"memory\"} 0", all, StringComparison.Ordinal);
         Assert.Contains("node=\"0\",outcome=\"failed\"", ofEdge, StringComparison.Ordinal);
@@ -94,7 +103,9 @@ public sealed partial class MetricsTests
         Assert.True(documented.Count > 60, $"Only {documented.Count} metrics were found in the reference.");
         Assert.Empty(exposed.Except(documented));
         // The Prometheus text format omits a histogram until its first measurement.
-        Assert.Empty(documented.Where(metric => metric.Type != "histogram").Except(exposed));
+        var missing = documented.Where(metric => metric.Type != "histogram").Except(exposed);
+        Assert.Empty(missing.Select(metric => metric.Name).Except(UnknownAtFirst));
+        Assert.Empty(UnknownAtFirst.Except(documented.Select(metric => metric.Name)));
     }
 
     private static string JoinNames(Regex name, string text) =>

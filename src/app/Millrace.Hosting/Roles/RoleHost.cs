@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Millrace.Core.Usage;
+using Millrace.Hosting.Certificates;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Secrets;
 using Millrace.Management.Store;
@@ -29,6 +30,7 @@ internal static partial class RoleHost
     {
         ServerDefaults.Apply(builder, isOpen);
         Proxies.Add(builder);
+        CertificateMetrics.Add(builder);
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return Fail([.. failures]);
         await using var app = builder.Build();
         ReadableSecrets.Warn(app.Logger, builder.Configuration.AsEnumerable());
@@ -39,6 +41,7 @@ internal static partial class RoleHost
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
         // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
         app.Services.GetService<MeterProvider>();
+        CertificateMetrics.Observe(app.Services);
         Proxies.Use(app);
         map(app);
         using var supervisor = new SystemdNotifier(TimeProvider.System);

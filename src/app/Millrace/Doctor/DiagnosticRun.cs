@@ -71,6 +71,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
                 $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
                 cancellationToken);
         }
+        foreach (var finding in CertificateDiagnostics.CheckFiles(settings, TimeProvider.System.GetUtcNow()))
+            yield return finding;
         using var clocks = new ClockDiagnostics(TimeProvider.System);
         foreach (var (name, setting) in Clocks)
         {

@@ -41,6 +41,7 @@ internal sealed class MemberDiagnostics : IDisposable
             {
                 return off;
             }
+            if (CertificateDiagnostics.CheckMember(part, service, _time.GetUtcNow()) is { } expiry) return expiry;
             return (GetClockWarning(ready.Headers.Date) ?? GetIdentityWarning(service)
                 ?? GetStoreWarning(service)) is { } poor
                 ? Finding.Warning(part, $"{seen} is ready; {poor}")

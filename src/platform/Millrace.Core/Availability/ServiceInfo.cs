@@ -35,6 +35,9 @@ public sealed record ServiceInfo(
         + "'ledger'. Included only if there are any.")]
     public IReadOnlyList<string>? RejectedBy { get; init; }
 
+    [Description("The certificate files that the process read at startup. Omitted if there are none.")]
+    public IReadOnlyList<CertificateExpiry>? Certificates { get; init; }
+
     public static ServiceInfo Create(ServiceDefinition service, ResponseCounters responses) =>
         new(service.Role, BuildVersion, service.Scope, service.Tenancy, service.Guarantees)
         {

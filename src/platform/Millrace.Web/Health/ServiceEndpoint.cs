@@ -23,10 +23,12 @@ public static class ServiceEndpoint
     {
         var counters = services.GetRequiredService<ResponseCounters>();
         var acceptance = services.GetService<ProcessAcceptance>();
+        var certificates = services.GetServices<CertificateExpiry>().ToList();
         addStatus ??= info => info;
         return context => ApiJson.SendAsync(context, addStatus(ServiceInfo.Create(definition, counters) with
         {
             RejectedBy = acceptance?.RejectedBy is { Count: > 0 } peers ? peers : null,
+            Certificates = certificates.Count > 0 ? certificates : null,
         }));
     }
 }
