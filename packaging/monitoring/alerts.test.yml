@@ -39,19 +39,87 @@ tests:
             exp_annotations: { summary: "worker worker-1 cannot be scraped" }
       - { alertname: MillraceMemberAway, eval_time: 22m }
 
-  # The alert does not fire while at least one edge has a worker.
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="other", instance="edge-1"}', values: "1x10" }
+    alert_rule_test:
+      - alertname: MillraceNoMetrics
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: millrace }
+            exp_annotations: { summary: "Prometheus has no target with the job name millrace, so it may miss every other alert" }
+
+  # An idle region has no connected workers. The alert fires only while the queue has no consumers.
   - interval: 1m
     input_series:
       - { series: 'millrace_dispatch_workers{instance="edge-1"}', values: "0x30" }
-      - { series: 'millrace_dispatch_workers{instance="edge-2"}', values: "1x10 0x10 1x10" }
+      - { series: 'millrace_queue_enqueued_total{instance="edge-1", lane="interactive"}', values: "7x30" }
+      - { series: 'millrace_queue_consumers{instance="edge-1", lane="interactive"}', values: "2x10 0x10 1x10" }
+      - { series: 'millrace_queue_consumers{instance="edge-1", lane="webhook"}', values: "0x30" }
     alert_rule_test:
       - { alertname: MillraceNoWorkers, eval_time: 10m }
       - alertname: MillraceNoWorkers
         eval_time: 13m
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "No worker is connected to any edge, so all conversions fail" }
+            exp_annotations: { summary: "No worker takes work, so conversions fail and jobs wait" }
       - { alertname: MillraceNoWorkers, eval_time: 22m }
+
+  # Workers consume the conversions, but for ten minutes they reach no edge.
+  - interval: 15s
+    input_series:
+      - { series: 'millrace_dispatch_workers{instance="edge-1"}', values: "0x120" }
+      - { series: 'millrace_dispatch_workers{instance="edge-2"}', values: "1x40 0x40 1x40" }
+      - { series: 'millrace_queue_enqueued_total{instance="edge-1", lane="interactive"}', values: "0+5x120" }
+      - { series: 'millrace_queue_consumers{instance="edge-1", lane="interactive"}', values: "2x120" }
+    alert_rule_test:
+      - { alertname: MillraceNoWorkers, eval_time: 10m }
+      - alertname: MillraceNoWorkers
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "No worker takes work, so conversions fail and jobs wait" }
+      - { alertname: MillraceNoWorkers, eval_time: 22m }
+
+  # The alert does not fire while one process can read every cell.
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_queue_cells_unreadable{instance="edge-1"}', values: "4x20" }
+      - { series: 'millrace_queue_cells_unreadable{instance="edge-2"}', values: "0x10 2x10" }
+    alert_rule_test:
+      - { alertname: MillraceQueueUnreadable, eval_time: 10m }
+      - alertname: MillraceQueueUnreadable
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "2 queue cells do not respond, so their backlog is unknown" }
+
+  # An alarm also blocks the poison ledger, but raises only one alert.
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_queue_rabbit_alarm{instance="edge-1", resource="memory"}', values: "0x30" }
+      - { series: 'millrace_queue_rabbit_alarm{instance="edge-1", resource="disk"}', values: "0x10 1x10 0x10" }
+      - { series: 'millrace_queue_rabbit_poison_behind{instance="edge-1"}', values: "0x10 1x10 0x10" }
+    alert_rule_test:
+      - { alertname: MillraceBrokerAlarm, eval_time: 10m }
+      - alertname: MillraceBrokerAlarm
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, resource: disk }
+            exp_annotations: { summary: "RabbitMQ has a disk alarm and accepts no work" }
+      - { alertname: MillracePoisonLedgerBehind, eval_time: 15m }
+      - { alertname: MillraceBrokerAlarm, eval_time: 23m }
+
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_certificate_remaining_seconds{instance="edge-1", setting="Edge:Internal:Certificate"}', values: "2592600-60x20" }
+    alert_rule_test:
+      - { alertname: MillraceCertificateExpires, eval_time: 9m }
+      - alertname: MillraceCertificateExpires
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: edge-1, setting: "Edge:Internal:Certificate" }
+            exp_annotations: { summary: "A certificate in Edge:Internal:Certificate on edge-1 expires in 29d 23h 59m 0s" }
 
   - interval: 1m
     input_series:
@@ -124,6 +192,18 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: edge-1 }
             exp_annotations: { summary: "edge-1 has lost usage records" }
+
+  # The loss precedes the first scrape.
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_metering_lost_total{instance="edge-1"}', values: "3x70" }
+    alert_rule_test:
+      - alertname: MillraceUsageLost
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: edge-1 }
+            exp_annotations: { summary: "edge-1 has lost usage records" }
+      - { alertname: MillraceUsageLost, eval_time: 65m }
 
   - interval: 1m
     input_series:

@@ -8,11 +8,19 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.role }} {{ $labels.instance }} cannot be scraped" }
+      - alert: MillraceNoMetrics
+        expr: absent(up{job="millrace"})
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "Prometheus has no target with the job name millrace, so it may miss every other alert" }
+      # A worker connects to an edge only for a conversion, so an idle region has consumers but no connections.
       - alert: MillraceNoWorkers
-        expr: max(millrace_dispatch_workers) == 0
+        expr: |
+          max(millrace_queue_consumers{lane="interactive"}) == 0
+            or (max(millrace_dispatch_workers) == 0 and sum(rate(millrace_queue_enqueued_total{lane="interactive"}[1m])) > 0)
         for: 1m
         labels: { severity: critical }
-        annotations: { summary: "No worker is connected to any edge, so all conversions fail" }
+        annotations: { summary: "No worker takes work, so conversions fail and jobs wait" }
       - alert: MillraceServerErrors
         expr: |
           sum(rate(http_server_request_duration_seconds_count{http_response_status_code=~"5..", http_route!~"/(health|internal).*"}[5m]))
@@ -31,6 +39,20 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "The oldest item in the {{ $labels.lane }} queue has been waiting for {{ $value | humanizeDuration }}" }
+      - alert: MillraceQueueUnreadable
+        expr: min(millrace_queue_cells_unreadable) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $value }} queue cells do not respond, so their backlog is unknown" }
+      - alert: MillraceBrokerAlarm
+        expr: max by (resource) (millrace_queue_rabbit_alarm) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "RabbitMQ has a {{ $labels.resource }} alarm and accepts no work" }
+      - alert: MillraceCertificateExpires
+        expr: min by (instance, setting) (millrace_certificate_remaining_seconds) < 30 * 86400
+        labels: { severity: warning }
+        annotations: { summary: "A certificate in {{ $labels.setting }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}" }
       - alert: MillraceKernelsDie
         expr: sum by (instance) (increase(millrace_worker_kernel_deaths_total{cause!="retired"}[10m])) > 10
         labels: { severity: warning }
@@ -48,8 +70,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} has been unable to upload usage records for {{ $value | humanizeDuration }}" }
+      # A new process can lose records before its first scrape, which increase() does not count.
       - alert: MillraceUsageLost
-        expr: sum by (instance) (increase(millrace_metering_lost_total[1h])) > 0
+        expr: |
+          sum by (instance) (increase(millrace_metering_lost_total[1h])) > 0
+            or sum by (instance) (millrace_metering_lost_total unless millrace_metering_lost_total offset 1h) > 0
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} has lost usage records" }
       - alert: MillraceUsageNotSealed
@@ -62,8 +87,11 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} has not reached management for {{ $value | humanizeDuration }}, so newly revoked keys still work" }
+      # Causes that have their own alert are excluded.
       - alert: MillracePoisonLedgerBehind
-        expr: sum(millrace_queue_rabbit_poison_behind) > 0
+        expr: |
+          sum(millrace_queue_rabbit_poison_behind) > 0
+            unless on () millrace_queue_rabbit_alarm > 0
         for: 2m
         labels: { severity: critical }
         annotations: { summary: "{{ $value }} processes cannot read the poison ledger and have not repaired it automatically; check the RabbitMQ nodes" }

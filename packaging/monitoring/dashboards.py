@@ -58,7 +58,9 @@ QUEUE: list[Panel] = [
         (f"sum by (cause) ({rate('millrace_dispatch_retries_total')})", "{{cause}}"),
         (f"sum by (cause) ({rate('millrace_dispatch_hedges_total')})", "{{cause}} (hedged)")]),
     ("Queue wait time of synchronous requests", "s", times("millrace_edge_queue_wait_seconds")),
-    ("Connected workers (minimum across edges)", "short", [("min(millrace_dispatch_workers)", "workers")]),
+    ("Workers", "short", [
+        ('max(millrace_queue_consumers{lane="interactive"})', "consuming the queue"),
+        ("min(millrace_dispatch_workers)", "connected to each edge (0 if idle)")]),
     ("Webhooks by outcome", "cps", [(f"sum by (end) ({rate('millrace_webhooks_ends_total')})", "{{end}}")]),
     ("Webhook attempt duration (p99)", "s", times("millrace_webhooks_try_duration_seconds", by="result")),
 ]
