@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
 using Millrace.Harness.Watch;
 
@@ -9,11 +7,9 @@ namespace Millrace.ClusterChecks.Checks;
 /// Simulates an operator who waits for alerts, follows the runbook for each one, and checks that the alerts resolve.
 /// </summary>
 internal sealed class AlertScenario(
-    CheckContext context, PrometheusServer prometheus, OrdinaryLoad load, Verdict verdict)
+    CheckContext context, PrometheusServer prometheus, AlertObserver observer, OrdinaryLoad load, Verdict verdict)
 {
     private const int PoisonSenders = 4;
-    private static readonly TimeSpan AlertTimeout = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private RunningRegion Region => context.Region;
 
@@ -21,7 +17,7 @@ internal sealed class AlertScenario(
     public async Task KillManagementAsync(CancellationToken cancellationToken)
     {
         await Region.Management!.KillAsync();
-        await WaitForAlertAsync("MillraceMemberAway", cancellationToken);
+        await observer.WaitForAlertAsync("MillraceMemberAway", cancellationToken);
         await ExpectReportedDownAsync(Region.Management.Replicas[0], cancellationToken);
     }
 
@@ -33,11 +29,11 @@ internal sealed class AlertScenario(
         using var noticed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var sending = Task.WhenAll(
             Enumerable.Range(0, PoisonSenders).Select(sender => SendPoisonImagesAsync(sender, noticed.Token)));
-        await WaitForAlertAsync("MillraceKernelsDie", cancellationToken);
+        await observer.WaitForAlertAsync("MillraceKernelsDie", cancellationToken);
         await noticed.CancelAsync();
         await sending;
         var edge = Region.Edges[0].Start.InternalAddress!;
-        await ExpectOutputAsync(load.Other, cancellationToken,
+        await observer.ExpectOutputAsync(load.Other, cancellationToken,
             "poison", "list", "--edge", edge.ToString(), "--secret-file", Region.SecretPath);
     }
 
@@ -46,40 +42,24 @@ internal sealed class AlertScenario(
     {
         string[] alerts = ["MillraceNoWorkers", "MillraceServerErrors"];
         foreach (var worker in Region.Workers) await worker.KillAsync();
-        foreach (var alert in alerts) await WaitForAlertAsync(alert, cancellationToken);
+        foreach (var alert in alerts) await observer.WaitForAlertAsync(alert, cancellationToken);
         var reasons = await prometheus.QueryAsync(
             "sum by (reason) (rate(millrace_edge_refusals_total[1m])) > 0", cancellationToken);
         verdict.Expect(reasons.Count > 0, "the dashboard shows why requests are rejected: "
             + string.Join(", ", reasons.Select(reason => reason.Labels["reason"])));
         await ExpectReportedDownAsync(Region.Workers[0], cancellationToken);
         foreach (var worker in Region.Workers) await Region.RestartAsync(worker, cancellationToken);
-        foreach (var alert in alerts) await WaitForResolutionAsync(alert, cancellationToken);
+        foreach (var alert in alerts) await observer.WaitForResolutionAsync(alert, cancellationToken);
     }
 
     /// <summary>Waits for the stale identity alert, restarts management, and waits for the alerts to resolve.</summary>
     public async Task RestartManagementAsync(CancellationToken cancellationToken)
     {
-        await WaitForAlertAsync("MillraceIdentityOld", cancellationToken);
+        await observer.WaitForAlertAsync("MillraceIdentityOld", cancellationToken);
         await Region.Management!.RestartAsync(cancellationToken);
-        await WaitForResolutionAsync("MillraceIdentityOld", cancellationToken);
-        await WaitForResolutionAsync("MillraceMemberAway", cancellationToken);
-        await WaitForResolutionAsync("MillraceKernelsDie", cancellationToken);
-    }
-
-    /// <summary>Waits until the firing alerts satisfy the predicate.</summary>
-    public async Task UntilAsync(
-        Func<IReadOnlyList<string>, bool> isWanted, string what, CancellationToken cancellationToken)
-    {
-        var start = context.Time.GetTimestamp();
-        var firing = await prometheus.FiringAsync(cancellationToken);
-        while (!isWanted(firing) && context.Time.GetElapsedTime(start) < AlertTimeout)
-        {
-            await Task.Delay(PollInterval, context.Time, cancellationToken);
-            firing = await prometheus.FiringAsync(cancellationToken);
-        }
-        verdict.Expect(
-            isWanted(firing),
-            $"{what} after {context.Time.GetElapsedTime(start).TotalSeconds:0} s (firing: {string.Join(' ', firing)})");
+        await observer.WaitForResolutionAsync("MillraceIdentityOld", cancellationToken);
+        await observer.WaitForResolutionAsync("MillraceMemberAway", cancellationToken);
+        await observer.WaitForResolutionAsync("MillraceKernelsDie", cancellationToken);
     }
 
     private async Task SendPoisonImagesAsync(int sender, CancellationToken noticed)
@@ -91,27 +71,10 @@ internal sealed class AlertScenario(
         }
     }
 
-    private Task WaitForAlertAsync(string alert, CancellationToken cancellationToken) =>
-        UntilAsync(firing => firing.Contains(alert), $"{alert} fired", cancellationToken);
-
-    private Task WaitForResolutionAsync(string alert, CancellationToken cancellationToken) =>
-        UntilAsync(firing => !firing.Contains(alert), $"{alert} resolved", cancellationToken);
-
     private Task ExpectReportedDownAsync(RoleProcess member, CancellationToken cancellationToken)
     {
         var address = member.Start.Address;
-        return ExpectOutputAsync(
+        return observer.ExpectOutputAsync(
             $"BAD  member {address.Authority}", cancellationToken, "doctor", "--members", address.ToString());
-    }
-
-    private async Task ExpectOutputAsync(
-        string expected, CancellationToken cancellationToken, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(Region.Options.ProgramPath, arguments);
-        var output = (await Shell.CaptureAsync(start, cancellationToken)).Transcript;
-        var isPrinted = output.Contains(expected, StringComparison.Ordinal);
-        verdict.Expect(
-            isPrinted,
-            $"millrace {string.Join(' ', arguments.Take(2))} prints {expected}" + (isPrinted ? "" : $": {output}"));
     }
 }

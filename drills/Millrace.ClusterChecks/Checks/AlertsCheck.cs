@@ -8,9 +8,9 @@ using Millrace.Harness.Watch;
 namespace Millrace.ClusterChecks.Checks;
 
 /// <summary>
-/// Tests the alert rules in a real Prometheus. No alert may fire under normal load. Five alerts must fire when
-/// management, kernels and workers crash, and must resolve after the runbook's steps. The check also renders the
-/// dashboards for that period.
+/// Tests the alert rules in a real Prometheus. No alert may fire in an idle region or under normal load. Five faults of
+/// the idle region must each raise one alert. Five alerts must fire when management, kernels and workers crash, and
+/// must resolve after the runbook's steps. The check also renders the dashboards for that period.
 /// </summary>
 internal static class AlertsCheck
 {
@@ -28,19 +28,28 @@ internal static class AlertsCheck
         using var thread = new EngineThread();
         await using var billing = await StartBillingAsync(context.Region, thread, cancellationToken);
         await using var prometheus = await StartPrometheusAsync(context, billing, thread, cancellationToken);
-        using var load = await OrdinaryLoad.StartAsync(context, cancellationToken);
         Console.Out.WriteLine($"Prometheus at {prometheus.Address}; durations in alerts.yml are divided by {Speedup}");
+        var observer = new AlertObserver(context, prometheus, verdict);
 
+        var idle = new SilentFaultScenario(context, prometheus, observer, verdict);
+        await idle.StayIdleAsync(cancellationToken);
+        await idle.StrandJobAsync(cancellationToken);
+        await idle.ChangeStoreAsync(cancellationToken);
+        await idle.ChangePasswordAsync(cancellationToken);
+        await idle.AgeCertificateAsync(cancellationToken);
+        await idle.RaiseBrokerAlarmAsync(cancellationToken);
+
+        using var load = await OrdinaryLoad.StartAsync(context, cancellationToken);
         await Task.Delay(NormalLoadTime, context.Time, cancellationToken);
         var early = await prometheus.FiringAsync(cancellationToken);
         verdict.Expect(early.Count == 0, $"{early.Count} alerts fired under normal load {string.Join(' ', early)}");
 
-        var shift = new AlertScenario(context, prometheus, load, verdict);
+        var shift = new AlertScenario(context, prometheus, observer, load, verdict);
         await shift.KillManagementAsync(cancellationToken);
         await shift.CrashKernelsAsync(cancellationToken);
         await shift.KillWorkersAsync(cancellationToken);
         await shift.RestartManagementAsync(cancellationToken);
-        await shift.UntilAsync(firing => firing.Count == 0, "all alerts resolved", cancellationToken);
+        await observer.UntilAsync(firing => firing.Count == 0, "all alerts resolved", cancellationToken);
         await load.StopAsync();
         await DashboardScreenshots.TakeAsync(
             context, prometheus.Address, context.Time.GetElapsedTime(begun), verdict, cancellationToken);

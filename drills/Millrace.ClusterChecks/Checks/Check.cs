@@ -42,7 +42,7 @@ internal sealed record Check(
             FleetCheck.Demand, (context, cancellationToken) => FleetCheck.RunAsync(context.Region, cancellationToken)),
         new("regions", "Cut off and then destroy one of two regions, and bill both. Requires root.",
             RegionsCheck.RunAsync),
-        new("alerts", "Trigger five Prometheus alerts, resolve them with the runbook and render the dashboards.",
+        new("alerts", "Trigger nine Prometheus alerts, resolve them with the runbook and render the dashboards.",
             options => options with
             {
                 Brokers = 1, Edges = 2, Kernels = 2, Management = 1,

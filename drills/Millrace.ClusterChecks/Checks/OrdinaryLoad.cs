@@ -67,7 +67,8 @@ internal sealed class OrdinaryLoad : IDisposable
         _client.Dispose();
     }
 
-    private static async Task<(string Id, string Key)> TenantAsync(
+    /// <summary>Creates a tenant, and waits until every edge accepts its key.</summary>
+    public static async Task<(string Id, string Key)> TenantAsync(
         CheckContext context, string name, CancellationToken cancellationToken)
     {
         var id = await context.Region.Management!.CreateTenantAsync(name, cancellationToken);
