@@ -7,6 +7,8 @@ namespace Millrace.Queue.Rabbit.Links;
 /// <summary>RabbitMQ-specific metrics of the <c>Millrace.Queue</c> meter.</summary>
 public sealed class RabbitMetrics
 {
+    private static readonly string[] AlarmResources = [BrokerAlarm.Memory, BrokerAlarm.Disk];
+
     private readonly Meter _meter;
     private readonly Histogram<double> _confirm;
     private readonly Counter<long> _republished;
@@ -76,7 +78,7 @@ public sealed class RabbitMetrics
         description: "Whether RabbitMQ blocks publishers for lack of `memory` or `disk` space (1) or not (0).");
 
     private static IEnumerable<Measurement<int>> MeasureAlarm(string alarm) =>
-        from resource in new[] { BrokerAlarm.Memory, BrokerAlarm.Disk }
+        from resource in AlarmResources
         select new Measurement<int>(
             alarm.Contains(resource, StringComparison.Ordinal) ? 1 : 0,
             new KeyValuePair<string, object?>("resource", resource));
