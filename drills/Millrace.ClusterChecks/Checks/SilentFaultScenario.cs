@@ -89,6 +89,11 @@ internal sealed class SilentFaultScenario(
 
         var original = await RestartWorkerWithAsync("Queue__Rabbit__CaFile", path, cancellationToken);
         await ExpectOnlyAsync("MillraceCertificateExpires", "expires within 30 days", cancellationToken);
+        using var client = new ApiClient();
+        var ready = new Uri(original.Address, "/health/ready");
+        await observer.UntilAsync(
+            async () => (await client.SendAsync(ready, null, null, cancellationToken)).Status == 200,
+            "the worker was ready", cancellationToken);
         await observer.ExpectOutputAsync(
             "Queue:Rabbit:CaFile expires", cancellationToken, "doctor", "--members", original.Address.ToString());
         await RestoreWorkerAsync(original, cancellationToken);
