@@ -81,6 +81,46 @@ tests:
             exp_annotations: { summary: "No worker takes work, so conversions fail and jobs wait" }
       - { alertname: MillraceNoWorkers, eval_time: 22m }
 
+  # A process that the broker rejects cannot read the poison ledger either, but raises only one alert.
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_process_rejected{instance="edge-1", by="store"}', values: "0x30" }
+      - { series: 'millrace_process_rejected{instance="edge-1", by="broker"}', values: "0x10 1x10 0x10" }
+      - { series: 'millrace_queue_rabbit_poison_behind{instance="edge-1"}', values: "0x10 1x20" }
+    alert_rule_test:
+      - { alertname: MillraceProcessRejected, eval_time: 10m }
+      - alertname: MillraceProcessRejected
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: edge-1, by: broker }
+            exp_annotations: { summary: "edge-1 is rejected by the region's broker" }
+      - { alertname: MillracePoisonLedgerBehind, eval_time: 15m }
+      - { alertname: MillraceProcessRejected, eval_time: 23m }
+      - alertname: MillracePoisonLedgerBehind
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "1 processes cannot read the poison ledger and have not repaired it automatically; check the RabbitMQ nodes" }
+
+  - interval: 1m
+    input_series:
+      - { series: 'millrace_store_mismatch{instance="worker-1"}', values: "0x10 1x30" }
+      - { series: 'millrace_store_mismatch{instance="worker-2"}', values: "0x40" }
+      - { series: 'millrace_queue_cells_mismatch{instance="worker-1"}', values: "1x40" }
+    alert_rule_test:
+      - { alertname: MillraceStoreMismatch, eval_time: 10m }
+      - alertname: MillraceStoreMismatch
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: worker-1 }
+            exp_annotations: { summary: "worker-1 has another object store than the region, so it takes no jobs" }
+      - { alertname: MillraceCellsMismatch, eval_time: 20m }
+      - alertname: MillraceCellsMismatch
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "The region's processes have different numbers of queue cells" }
+
   # The alert does not fire while one process can read every cell.
   - interval: 1m
     input_series:

@@ -21,6 +21,22 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations: { summary: "No worker takes work, so conversions fail and jobs wait" }
+      - alert: MillraceProcessRejected
+        expr: max by (instance, by) (millrace_process_rejected) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} is rejected by the region's {{ $labels.by }}" }
+      - alert: MillraceStoreMismatch
+        expr: max by (instance) (millrace_store_mismatch) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.instance }} has another object store than the region, so it takes no jobs" }
+      # The numbers differ during a rollout that changes them.
+      - alert: MillraceCellsMismatch
+        expr: max(millrace_queue_cells_mismatch) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations: { summary: "The region's processes have different numbers of queue cells" }
       - alert: MillraceServerErrors
         expr: |
           sum(rate(http_server_request_duration_seconds_count{http_response_status_code=~"5..", http_route!~"/(health|internal).*"}[5m]))
@@ -90,7 +106,7 @@ groups:
       # Causes that have their own alert are excluded.
       - alert: MillracePoisonLedgerBehind
         expr: |
-          sum(millrace_queue_rabbit_poison_behind) > 0
+          sum(millrace_queue_rabbit_poison_behind unless on (instance) millrace_process_rejected{by="broker"} > 0) > 0
             unless on () millrace_queue_rabbit_alarm > 0
         for: 2m
         labels: { severity: critical }

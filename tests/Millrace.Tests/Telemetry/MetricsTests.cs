@@ -14,6 +14,7 @@ public sealed partial class MetricsTests
     [
         "millrace_certificate_remaining_seconds", "millrace_queue_consumers", "millrace_queue_rabbit_alarm",
         "millrace_metering_clock_offset_seconds", "millrace_billing_complaints", "millrace_billing_archive_left",
+        "millrace_store_mismatch", "millrace_queue_cells_mismatch",
     ];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
