@@ -14,7 +14,7 @@ public sealed partial class MetricsTests
     [
         "millrace_certificate_remaining_seconds", "millrace_queue_consumers", "millrace_queue_rabbit_alarm",
         "millrace_metering_clock_offset_seconds", "millrace_billing_complaints", "millrace_billing_archive_left",
-        "millrace_store_mismatch", "millrace_queue_cells_mismatch",
+        "millrace_store_mismatch", "millrace_queue_cells_mismatch", "millrace_process_rejected",
     ];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -46,6 +46,7 @@ public sealed partial class MetricsTests
         Assert.DoesNotContain(
             Monitored().Except(UnknownAtFirst), name => !all.Contains($"# TYPE {name} ", StringComparison.Ordinal));
         Assert.DoesNotContain("millrace_queue_depth{", ofEdge, StringComparison.Ordinal);
+        Assert.DoesNotContain("millrace_process_rejected{", ofEdge, StringComparison.Ordinal);
         Assert.Matches("millrace_storage_duration_seconds_bucket{.*,le=\"0.01\"} ", all);
         Assert.Contains("cause=\"memory\"} 0", all, StringComparison.Ordinal);
         Assert.Contains("node=\"0\",outcome=\"failed\"", ofEdge, StringComparison.Ordinal);

@@ -23,7 +23,7 @@ public sealed class ProcessAcceptance
         meters.Create("Millrace.Process").CreateObservableGauge(
             "millrace.process.rejected", Measure,
             description: "Whether a peer's latest response rejected this process (1) or not (0). An outage is not a "
-                + "rejection.");
+                + "rejection. Absent until the peer has responded.");
     }
 
     public PeerAcceptance Broker { get; }
@@ -47,6 +47,8 @@ public sealed class ProcessAcceptance
     public string? NotReadyReason => _peers.OrderByDescending(peer => peer.IsRejected)
         .Select(peer => peer.NotReadyReason).FirstOrDefault(reason => reason is not null);
 
-    private IEnumerable<Measurement<int>> Measure() => _peers.Select(
-        peer => new Measurement<int>(peer.IsRejected ? 1 : 0, new KeyValuePair<string, object?>("by", peer.Name)));
+    private IEnumerable<Measurement<int>> Measure() =>
+        from peer in _peers
+        where peer.WasAccepted || peer.IsRejected
+        select new Measurement<int>(peer.IsRejected ? 1 : 0, new KeyValuePair<string, object?>("by", peer.Name));
 }
