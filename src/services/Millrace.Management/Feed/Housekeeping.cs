@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Clocks;
 using Millrace.Management.Purges;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;

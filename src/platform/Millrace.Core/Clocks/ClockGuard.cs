@@ -1,11 +1,11 @@
-namespace Millrace.Management.Feed;
+namespace Millrace.Core.Clocks;
 
 /// <summary>
 /// Detects system clock jumps by comparing the system clock with the monotonic clock. Purging is irreversible, and a
 /// clock that is a month ahead would purge a tenant that was deleted yesterday. Not thread-safe.
 /// </summary>
 /// <param name="rest">How long the two clocks must agree before the system clock is trusted.</param>
-internal sealed class ClockGuard(TimeProvider time, TimeSpan rest)
+public sealed class ClockGuard(TimeProvider time, TimeSpan rest)
 {
     // Larger than any gradual clock correction between two checks.
     private static readonly TimeSpan JumpMin = TimeSpan.FromMinutes(1);
