@@ -40,11 +40,14 @@ public sealed record TrashStatus(TimeSpan Keep, long Count, long Bytes);
 
 /// <summary>The result of restoring several originals.</summary>
 /// <param name="Restored">The number of restored originals. It is too low if a response was lost.</param>
-/// <param name="Skipped">The entries that remain in the trash because of an error, one for each path.</param>
+/// <param name="Skipped">The entries that were not restored, one for each path.</param>
 public sealed record RestoreResult(long Restored, IReadOnlyList<SkippedEntry> Skipped);
 
 /// <summary>An entry that was not restored.</summary>
 /// <param name="Id">The ID of the entry.</param>
 /// <param name="Path">The entry's path, or null if the API key cannot read originals.</param>
-/// <param name="Code">The error code, such as <c>precondition-failed</c> if another file has the path.</param>
+/// <param name="Code">
+/// The error code, such as <c>precondition-failed</c> if another file has the path, or <c>trash-entry-evicted</c> if a
+/// full trash has dropped the file.
+/// </param>
 public sealed record SkippedEntry(string Id, string? Path, string Code);

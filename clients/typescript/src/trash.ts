@@ -46,7 +46,7 @@ export interface RestoreOptions extends RequestOptions {
 export interface RestoreResult {
   /** The number of restored originals. It is too low if a response was lost. */
   restored: number;
-  /** The entries that remain in the trash because of an error, one for each path. */
+  /** The entries that were not restored, one for each path. */
   skipped: SkippedEntry[];
 }
 
@@ -55,7 +55,10 @@ export interface SkippedEntry {
   id: string;
   /** The entry's path, or null if the API key cannot read originals. */
   path?: string | null;
-  /** The error code, such as `precondition-failed` if another file has the path. */
+  /**
+   * The error code, such as `precondition-failed` if another file has the path, or `trash-entry-evicted` if a full
+   * trash has dropped the file.
+   */
   code: string;
 }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Originals;
@@ -9,10 +10,15 @@ namespace Millrace.Core.Tests.Originals;
 internal sealed class LibraryHarness
 {
     public const string Tenant = "anna";
+    public const int MiB = 1 << 20;
 
     public static readonly TimeSpan Keep = TimeSpan.FromHours(1);
+    public static readonly GarbageLimit Limit = new(null, TimeSpan.FromSeconds(3));
+    public static readonly WriteConditions Trashing = new() { UsesTrash = true, Garbage = Limit };
 
-    public LibraryHarness() => Store = new(Time);
+    private readonly SkewedTime _clock;
+
+    public LibraryHarness() => Store = new(_clock = new(Time));
 
     public static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -20,7 +26,23 @@ internal sealed class LibraryHarness
 
     public MemoryObjectStore Store { get; }
 
-    public OriginalLibrary Open() => new(Store, Time);
+    public ConcurrentQueue<TrashEviction> Evictions { get; } = new();
+
+    public OriginalLibrary Open() => new(Store, _clock, Evictions.Enqueue);
+
+    /// <summary>Runs an action while the clock of both the servers and the store is wrong.</summary>
+    public async Task WithWrongClockAsync(int days, Func<Task> action)
+    {
+        _clock.Error = TimeSpan.FromDays(days);
+        await action();
+        _clock.Error = TimeSpan.Zero;
+    }
+
+    public Task<WriteResult> TrashAsync(string path) => Open().DeleteAsync(Tenant, path, Trashing, Cancel);
+
+    /// <summary>Lists the entries and the eviction records, newest first.</summary>
+    public async Task<IReadOnlyList<TrashedOriginal>> ListTrashAsync() =>
+        (await Open().Trash.ListAsync(Tenant, new() { IncludesEvicted = true }, Cancel)).Entries;
 
     public int Count(string part) => Store.Keys.Count(key => key.Contains(part, StringComparison.Ordinal));
 
@@ -67,5 +89,21 @@ internal sealed class LibraryHarness
         }
         while (query.After is not null);
         return paths;
+    }
+
+    public static string Fill(int digit, int length) => new((char)('0' + digit), length);
+
+    private sealed class SkewedTime(TimeProvider correct) : TimeProvider
+    {
+        public TimeSpan Error { get; set; }
+
+        public override long TimestampFrequency => correct.TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => correct.GetUtcNow() + Error;
+
+        public override long GetTimestamp() => correct.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            correct.CreateTimer(callback, state, dueTime, period);
     }
 }

@@ -9,11 +9,6 @@ namespace Millrace.Core.Tests.Originals;
 
 public sealed class OriginalTrashTests
 {
-    private const int MiB = 1 << 20;
-
-    private static readonly GarbageLimit Limit = new(null, TimeSpan.FromSeconds(3));
-    private static readonly WriteConditions Trashing = new() { UsesTrash = true, Garbage = Limit };
-
     private readonly LibraryHarness _harness = new();
 
     [Fact]
@@ -79,6 +74,23 @@ public sealed class OriginalTrashTests
     }
 
     [Fact]
+    public async Task Entry_WhoseFileIsLiveInARestoredIndex_LeavesTheFileWhenItExpires()
+    {
+        var log = new CommitLog(_harness.Store);
+        await PutAsync(_harness.Open(), "a", "only copy");
+        var saved = await log.ReadLatestAsync(Tenant, IndexCommit.None, Cancel);
+        await TrashAsync("a");
+        Assert.True(await log.TryAppendAsync(Tenant, saved with { Number = 3, Garbage = [], Trash = null }, Cancel));
+        Assert.Equal(["only copy"], await ReadTrashAsync());
+
+        await SweepAsync(TimeSpan.FromDays(8));
+        await _harness.CollectAllAsync();
+
+        Assert.Empty(await ReadTrashAsync());
+        Assert.Equal("only copy", await ReadAsync(_harness.Open(), "a"));
+    }
+
+    [Fact]
     public async Task DeletingEverything_KeepsEverything_AndLaterEntriesDisplaceTheOldest()
     {
         for (var i = 0; i < 5; i++) await PutAsync(_harness.Open(), $"{i}", Fill(i, 10 * MiB));
@@ -96,7 +108,7 @@ public sealed class OriginalTrashTests
     [Theory]
     [InlineData(250_000L, null)]
     [InlineData(null, (64 * MiB) + 390_000L)]
-    public async Task ConfiguredLimitAndLowSpace_DeleteTheOldestFilesImmediately(long? bytesMax, long? capacity)
+    public async Task ConfiguredLimitAndLowSpace_DeleteIntermediateVersionsImmediately(long? bytesMax, long? capacity)
     {
         _harness.Store.CapacityBytes = capacity;
         var conditions = Trashing with { Garbage = Limit with { BytesMax = bytesMax } };
@@ -107,7 +119,7 @@ public sealed class OriginalTrashTests
             _harness.Time.Advance(TimeSpan.FromSeconds(4));
         }
 
-        Assert.Equal(("76", 3), (await ReadInitialsAsync(), _harness.Count("/contents/")));
+        Assert.Equal(("70", 3), (await ReadInitialsAsync(), _harness.Count("/contents/")));
     }
 
     [Fact]
@@ -214,8 +226,6 @@ public sealed class OriginalTrashTests
         }
     }
 
-    private static string Fill(int digit, int length) => new((char)('0' + digit), length);
-
     private static bool IsCommit(ObjectKey key) => key.ToString().Contains("/commits/", StringComparison.Ordinal);
 
     private List<ObjectKey> Keys(string prefix) =>
@@ -229,13 +239,13 @@ public sealed class OriginalTrashTests
         _harness.Store.Set(key, Encoding.UTF8.GetBytes(commit.ToJsonString()));
     }
 
-    private Task<WriteResult> TrashAsync(string path) => _harness.Open().DeleteAsync(Tenant, path, Trashing, Cancel);
+    private Task<WriteResult> TrashAsync(string path) => _harness.TrashAsync(path);
 
     private async Task SweepAsync(TimeSpan after)
     {
         _harness.Time.Advance(after);
         await _harness.Open().Sweep.CollectAsync(Keep, Cancel);
-        await _harness.Open().Sweep.ExpireTrashAsync(Limit, Cancel);
+        await _harness.Open().Sweep.ExpireTrashAsync(Cancel);
     }
 
     private async Task<List<TrashedOriginal>> ListTrashAsync(TrashQuery query)

@@ -54,7 +54,7 @@ internal static class MigrateCommand
             .ToListAsync(cancel);
         var counts = await PrintCountsAsync(owners, cancel);
         if (parsed.GetValue(DryRun)) return ExitCode.Done;
-        await CopyKeepsAsync(owners, counts, hidden.Target, cancel);
+        await PrepareTrashesAsync(owners, counts, hidden.Target, cancel);
         if (counts.Sum() > 0) RecordBuckets(parsed.GetValue(Data), app.Configuration);
         return await MigrateAsync(owners, (int)counts.Sum(), hidden.Target, parsed.GetValue(Concurrency), cancel);
     }
@@ -65,13 +65,13 @@ internal static class MigrateCommand
         if (data is not null) DataBuckets.Record(data.FullName, settings);
     }
 
-    private static async Task CopyKeepsAsync(
+    private static async Task PrepareTrashesAsync(
         List<(OriginalLibrary Library, string Tenant)> owners, List<long> counts, OriginalLibrary target,
         CancellationToken cancel)
     {
         // Once a tenant has been moved, its old period must not replace one that it has chosen since.
         foreach (var ((library, tenant), _) in owners.Zip(counts).Where(each => each.Second > 0))
-            await new OriginalTransfer(library, target).CopyKeepAsync(tenant, cancel);
+            await new OriginalTransfer(library, target).PrepareTrashAsync(tenant, cancel);
     }
 
     private static async Task<int> MigrateAsync(

@@ -28,14 +28,21 @@ public sealed record TrashSettingsDto(
 
 public sealed record TrashRestorationDto(
     [property: Description("The number of originals that this request restored.")] int Restored,
-    [property: Description("The entries that remain in the trash because of an error.")]
+    [property: Description("The entries that remain in the trash because of an error, or that it has evicted.")]
     IReadOnlyList<SkippedEntryDto> Skipped,
     [property: Description("The cursor with which to repeat the request, or null when it is finished.")] string? Next);
 
 public sealed record SkippedEntryDto(
     string Id,
     [property: Description("The entry's path, or null if the key cannot read originals.")] string? Path,
-    [property: Description("The error code, such as precondition-failed if the path is in use.")] string Code);
+    [property: Description(
+        "The error code, such as precondition-failed if the path is in use. It is " + SkippedEntryDto.Evicted
+        + " if the file is gone, and " + SkippedEntryDto.Unrecorded + " if further files up to this ID may be gone.")]
+    string Code)
+{
+    public const string Evicted = "trash-entry-evicted";
+    public const string Unrecorded = "trash-evictions-unrecorded";
+}
 
 public sealed record TrashDeletionDto(
     [property: Description("The number of entries that this request deleted.")] int Deleted,

@@ -18,7 +18,7 @@ internal sealed class CommitLog(IObjectStore store)
         var start = known.Number > 0 ? known.Number : await ReadCollectedAsync(tenant, cancellationToken);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            var last = await FindLastAsync(tenant, start, cancellationToken);
+            var last = await FindLastAsync(start, number => ExistsAsync(tenant, number, cancellationToken));
             if (await ConfirmAsync(tenant, last, known, cancellationToken) is { } latest) return latest;
 
             // The start has been deleted. Concurrent sweeps can also leave an outdated position, which a listing fixes.
@@ -35,10 +35,17 @@ internal sealed class CommitLog(IObjectStore store)
 
     /// <summary>Returns a commit if it was stored before a time on the store's clock, and null otherwise.</summary>
     public async Task<IndexCommit?> ReadIfOlderAsync(
-        string tenant, long number, DateTimeOffset before, CancellationToken cancellationToken)
+        string tenant, long number, DateTimeOffset before, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        var head = await store.HeadAsync(OriginalKeys.Commit(tenant, number), cancellationToken);
-        return head?.ModifiedAt < before ? await ReadAsync(tenant, number, cancellationToken) : null;
+        var storedAt = await ReadTimeAsync(tenant, number, cancellationToken);
+        if (storedAt >= before && storedAt > now)
+        {
+            // The clock was ahead. A commit is at least as old as its successors.
+            var last = await FindLastAsync(
+                number, async other => await ReadTimeAsync(tenant, other, cancellationToken) > now);
+            storedAt = await ReadTimeAsync(tenant, last + 1, cancellationToken);
+        }
+        return storedAt < before ? await ReadAsync(tenant, number, cancellationToken) : null;
     }
 
     /// <summary>Returns the days in a commit's history, followed by the commit's own day.</summary>
@@ -54,6 +61,13 @@ internal sealed class CommitLog(IObjectStore store)
     /// <summary>Returns the number of the last commit whose garbage has been deleted, or 0.</summary>
     public Task<long> ReadCollectedAsync(string tenant, CancellationToken cancellationToken) =>
         store.ReadJsonAsync(OriginalKeys.Collected(tenant), IndexJson.Default.Int64, cancellationToken);
+
+    /// <summary>Returns the part of <see cref="IndexCommit.GarbageBytes"/> that has been deleted.</summary>
+    public async Task<long> ReadCollectedBytesAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var number = await ReadCollectedAsync(tenant, cancellationToken);
+        return (await ReadAsync(tenant, number, cancellationToken))?.GarbageBytes ?? 0;
+    }
 
     /// <summary>Stores a commit. Returns false if another writer has stored a commit with the same number.</summary>
     public async Task<bool> TryAppendAsync(string tenant, IndexCommit commit, CancellationToken cancellationToken)
@@ -91,13 +105,13 @@ internal sealed class CommitLog(IObjectStore store)
             .Select(head => OriginalKeys.ParseNumber(head.Key));
 
     // Searches by key, because a listing can omit recent objects. The step doubles until it passes the end.
-    private async Task<long> FindLastAsync(string tenant, long start, CancellationToken cancellationToken)
+    private static async Task<long> FindLastAsync(long start, Func<long, Task<bool>> matches)
     {
         var (last, step) = (start, 1L);
-        while (await ExistsAsync(tenant, last + step, cancellationToken)) (last, step) = (last + step, step * 2);
+        while (await matches(last + step)) (last, step) = (last + step, step * 2);
         for (step /= 2; step > 0; step /= 2)
         {
-            if (await ExistsAsync(tenant, last + step, cancellationToken)) last += step;
+            if (await matches(last + step)) last += step;
         }
         return last;
     }
@@ -112,5 +126,9 @@ internal sealed class CommitLog(IObjectStore store)
     }
 
     private async Task<bool> ExistsAsync(string tenant, long number, CancellationToken cancellationToken) =>
-        await store.HeadAsync(OriginalKeys.Commit(tenant, number), cancellationToken) is not null;
+        await ReadTimeAsync(tenant, number, cancellationToken) is not null;
+
+    private async Task<DateTimeOffset?> ReadTimeAsync(
+        string tenant, long number, CancellationToken cancellationToken) =>
+        (await store.HeadAsync(OriginalKeys.Commit(tenant, number), cancellationToken))?.ModifiedAt;
 }

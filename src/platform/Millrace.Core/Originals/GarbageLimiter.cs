@@ -19,11 +19,14 @@ public sealed record GarbageLimit(long? BytesMax, TimeSpan Grace)
 }
 
 /// <summary>Deletes garbage ahead of the sweep, so that one tenant cannot fill the store. Thread-safe.</summary>
-internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, OriginalSweep sweep, OriginalTrash trash)
+internal sealed class GarbageLimiter(
+    IObjectStore store, CommitLog log, OriginalSweep sweep, OriginalTrash trash, TimeProvider time)
 {
     // Small steps spread the work over many uploads.
     private const int CommitsPerStep = 16;
     private const int StepsMax = 64;
+
+    private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Tenant, string Path), long> _uploading = [];
@@ -44,20 +47,19 @@ internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, Original
 
     /// <summary>Deletes garbage until the rest is within the limit. Returns false if too much is in use.</summary>
     /// <param name="uploading">The size of the uploads in flight that will become garbage.</param>
-    public async Task<bool> TryMakeRoomAsync(string tenant, IndexCommit latest, long uploading, GarbageLimit limit)
+    /// <param name="mayEvict">Whether the write may evict files from the trash if space is low.</param>
+    public async Task<bool> TryMakeRoomAsync(
+        string tenant, IndexCommit latest, long uploading, GarbageLimit limit, bool mayEvict)
     {
         if (limit.BytesMax is null && store.FreeBytes is null) return true;
         if (IsLowOnSpace) await ReleaseAllAsync(tenant, limit.Grace);
-        if (IsLowOnSpace) await trash.ExpireAsync(tenant, DateTimeOffset.MinValue, limit, CancellationToken.None);
+        if (mayEvict) await trash.FreeSpaceAsync(tenant, limit, CancellationToken.None);
         var bytesMax = Math.Max(limit.BytesMax ?? GarbageLimit.BytesDefault, latest.Bytes);
         var required = latest.GarbageBytes + uploading - bytesMax;
-        if (required <= 0) return true;
-        for (var step = 0; step < StepsMax; step++)
-        {
-            if (await ReadCollectedBytesAsync(tenant) >= required) return true;
-            if (await JoinStepAsync(tenant, limit.Grace) == 0) break;
-        }
-        return await ReadCollectedBytesAsync(tenant) >= required;
+        if (required <= 0 || await TryCollectAsync(tenant, required, limit.Grace)) return true;
+
+        // A commit that is dated in the future can be collected only after another write.
+        return latest.At > time.GetUtcNow() + ClockSkewMax;
     }
 
     /// <summary>Deletes a tenant's garbage and returns its space to the disk.</summary>
@@ -67,10 +69,14 @@ internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, Original
         if (await CollectAsync(tenant, grace, int.MaxValue) > 0) await store.CompactAsync(CancellationToken.None);
     }
 
-    private async Task<long> ReadCollectedBytesAsync(string tenant)
+    private async Task<bool> TryCollectAsync(string tenant, long required, TimeSpan grace)
     {
-        var number = await log.ReadCollectedAsync(tenant, CancellationToken.None);
-        return (await log.ReadAsync(tenant, number, CancellationToken.None))?.GarbageBytes ?? 0;
+        for (var step = 0; step < StepsMax; step++)
+        {
+            if (await log.ReadCollectedBytesAsync(tenant, CancellationToken.None) >= required) return true;
+            if (await JoinStepAsync(tenant, grace) == 0) break;
+        }
+        return await log.ReadCollectedBytesAsync(tenant, CancellationToken.None) >= required;
     }
 
     // Concurrent uploads share a step, because they would all delete the same objects.
@@ -98,7 +104,8 @@ internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, Original
 
     private async Task<int> CollectAsync(string tenant, TimeSpan? grace, int commitsMax)
     {
-        var before = await sweep.ReadClockAsync(CancellationToken.None) - grace ?? DateTimeOffset.MaxValue;
-        return await sweep.CollectCommitsAsync(tenant, before, commitsMax, CancellationToken.None);
+        var now = await sweep.ReadClockAsync(CancellationToken.None);
+        var before = now - grace ?? DateTimeOffset.MaxValue;
+        return await sweep.CollectCommitsAsync(tenant, before, now, commitsMax, CancellationToken.None);
     }
 }

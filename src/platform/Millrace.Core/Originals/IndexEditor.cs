@@ -1,7 +1,7 @@
 namespace Millrace.Core.Originals;
 
 /// <summary>Prepares the successor of a commit in memory. Not thread-safe.</summary>
-internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex trashIndex)
+internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tree, TrashIndex trashIndex)
 {
     private TreeEditor _live = new(draft, tree, draft.Basis.Root);
     private long _bytes = draft.Basis.Bytes;
@@ -18,6 +18,9 @@ internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex 
 
     /// <summary>The time at which the first of the applied uploads began, or null if there is none.</summary>
     public DateTimeOffset? OldestUpload { get; private set; }
+
+    /// <summary>The history that <see cref="BuildAsync"/> has named, or null if it is unchanged.</summary>
+    public StoredBytesDay[]? NewHistory { get; private set; }
 
     /// <summary>Applies a change if its conditions are met.</summary>
     public async Task<WriteResult> ApplyAsync(OriginalChange change, CancellationToken cancellationToken)
@@ -51,15 +54,15 @@ internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex 
     {
         if (Trash is not null) return Trash;
         var state = await trashIndex.ReadAsync(draft.Tenant, draft.Basis, cancellationToken);
-        return Trash = new(draft, state, new(draft, tree, state.Root), _live);
+        return Trash = new(draft, tree, state, _live);
     }
 
-    /// <summary>Removes the oldest files from the trash until the rest is within its bounds.</summary>
+    /// <summary>Evicts files from the trash until the rest is within its bounds.</summary>
     public async Task TrimTrashAsync(GarbageLimit limit, CancellationToken cancellationToken)
     {
         var trash = await OpenTrashAsync(cancellationToken);
-        var bytesMax = await trashIndex.GetBytesMaxAsync(draft, trash, limit, (_bytes, _peak), cancellationToken);
-        await trash.RemoveOldestAsync(_ => trash.Bytes > bytesMax, trashIndex.GetReleaseAge(limit), cancellationToken);
+        var bound = await trashIndex.Bounds.GetAsync(draft, trash, limit, (_bytes, _peak), cancellationToken);
+        await trash.EvictAsync(bound, trashIndex.GetReleaseAge(limit), cancellationToken);
     }
 
     /// <summary>Removes all originals and the trash. The caller must delete their objects.</summary>
@@ -69,18 +72,7 @@ internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex 
     public async ValueTask<(IndexCommit Commit, TrashState? Trash)> BuildAsync(CancellationToken cancellationToken)
     {
         var basis = draft.Basis;
-        var today = new StoredBytesDay(DateOnly.FromDateTime(draft.Now.UtcDateTime), _peak, _bytes);
-        var history = basis.History;
-        // The clock of the previous writer may be ahead of this one.
-        if (today.Day <= basis.Today.Day)
-        {
-            today = new(basis.Today.Day, Math.Max(basis.Today.Peak, _peak), _bytes);
-        }
-        else if (basis.Number > 0)
-        {
-            if (history is not null) draft.Discard(OriginalKeys.Node(draft.Tenant, history));
-            history = draft.CreateName();
-        }
+        var (today, history) = await BuildHistoryAsync(cancellationToken);
 
         // The first commit stores the empty trash, whose period distinguishes the tenant from those of release 0.4.
         var hasNewTrash = !_isCleared && (basis.Number == 0 || Trash is { HasChanges: true });
@@ -91,16 +83,33 @@ internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex 
         return (commit, trash);
     }
 
+    private async ValueTask<(StoredBytesDay Today, string? History)> BuildHistoryAsync(
+        CancellationToken cancellationToken)
+    {
+        var basis = draft.Basis;
+        var write = new StoredBytesDay(DateOnly.FromDateTime(draft.Now.UtcDateTime), _peak, _bytes);
+        if (basis.Number == 0) return (write, null);
+        if (StoredBytesHistory.Continues(basis.Today, write))
+            return (StoredBytesHistory.Merge(basis.Today, write), basis.History);
+        var days = StoredBytesHistory.Append(await log.ReadDaysAsync(draft.Tenant, basis, cancellationToken), write);
+        if (basis.History is not null) draft.Discard(OriginalKeys.Node(draft.Tenant, basis.History));
+        NewHistory = [.. days[..^1].TakeLast(StoredBytes.DaysMax - 1)];
+        return (days[^1], draft.CreateName());
+    }
+
     private async Task UpdateTrashAsync(
         OriginalChange change, StoredOriginal? previous, CancellationToken cancellationToken)
     {
-        var limit = change.Conditions.Garbage;
         if (change.Original?.RestoredFrom is { } id)
         {
-            var releaseAge = trashIndex.GetReleaseAge(limit);
+            var releaseAge = trashIndex.GetReleaseAge(change.Conditions.Garbage);
             await (await OpenTrashAsync(cancellationToken)).RemoveAsync(id, releaseAge, cancellationToken);
         }
-        if (previous is null) return;
+        if (previous is not null) await RetireAsync(change, previous, cancellationToken);
+    }
+
+    private async Task RetireAsync(OriginalChange change, StoredOriginal previous, CancellationToken cancellationToken)
+    {
         var isKept = change.Conditions.UsesTrash && previous.Sha256 != change.Original?.Sha256
             && (await OpenTrashAsync(cancellationToken)).Keep > TimeSpan.Zero;
         if (!isKept)
@@ -109,7 +118,9 @@ internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex 
             return;
         }
         await Trash!.AddAsync(previous, isReplaced: change.Original is not null, cancellationToken);
-        if (limit is not null) Trash.Limit = limit;
+
+        // A restore only exchanges two files, so it need not evict others.
+        if (change is { IsRestore: false, Conditions.Garbage: { } limit }) Trash.Limit = limit;
     }
 
     private Task SetAsync(
@@ -131,6 +142,11 @@ internal sealed class IndexEditor(CommitDraft draft, IndexTree tree, TrashIndex 
 internal sealed record OriginalChange(
     Guid Id, string Path, StoredOriginal? Original, WriteConditions Conditions, StoredOriginal? MovedFrom = null)
 {
+    public bool IsRestore => Original?.RestoredFrom is not null;
+
+    /// <summary>The size of the file if it is a copy whose source the change discards, and otherwise 0.</summary>
+    public long CopiedBytes => IsRestore || MovedFrom is not null ? Original!.Bytes : 0;
+
     // A move does not increase the stored bytes, so it is allowed above the limit.
     public WriteResult Evaluate(StoredOriginal? current, long storedBytes) =>
         (MovedFrom is null ? Conditions : Conditions with { StoredBytesMax = null })

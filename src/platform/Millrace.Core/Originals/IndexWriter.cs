@@ -4,7 +4,8 @@ namespace Millrace.Core.Originals;
 
 /// <summary>Stores commits, and starts again whenever another server commits first. Thread-safe.</summary>
 internal sealed class IndexWriter(
-    IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TrashIndex trash, TimeProvider time)
+    IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TrashIndex trash, TimeProvider time,
+    TrashEvictionHandler? onEvicted = null)
 {
     /// <summary>The age beyond which an upload is not committed, because the sweep may delete its file.</summary>
     public static readonly TimeSpan UploadAgeMax = TimeSpan.FromMinutes(15);
@@ -30,7 +31,7 @@ internal sealed class IndexWriter(
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var basis = await latest.ReadAsync(tenant, timeout.Token);
-                var editor = new IndexEditor(new(tenant, basis, time.GetUtcNow()), tree, trash);
+                var editor = new IndexEditor(new(tenant, basis, time.GetUtcNow()), log, tree, trash);
                 await edit(editor, timeout.Token);
                 if (!editor.HasChanges) return basis;
                 if (editor.Trash?.Limit is { } limit) await editor.TrimTrashAsync(limit, timeout.Token);
@@ -55,12 +56,11 @@ internal sealed class IndexWriter(
             await store.PutAsync(
                 ObjectKey.Parse(OriginalKeys.Tenants + tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
         }
-        if (commit.History != basis.History)
+        if (editor.NewHistory is { } days)
         {
-            var days = await log.ReadDaysAsync(tenant, basis, cancellationToken);
             await store.WriteJsonAsync(
-                OriginalKeys.Node(tenant, commit.History!), days.TakeLast(StoredBytes.DaysMax - 1).ToArray(),
-                IndexJson.Default.StoredBytesDayArray, PutMode.Create, cancellationToken);
+                OriginalKeys.Node(tenant, commit.History!), days, IndexJson.Default.StoredBytesDayArray, PutMode.Create,
+                cancellationToken);
         }
         await Parallel.ForEachAsync(
             editor.Draft.Nodes,
@@ -71,6 +71,7 @@ internal sealed class IndexWriter(
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, $"An upload of {tenant} took too long.");
         if (!await log.TryAppendAsync(tenant, commit, cancellationToken)) return null;
         latest.Record(tenant, commit, started);
+        foreach (var eviction in editor.Draft.Evictions) onEvicted?.Invoke(eviction);
         await ReleaseAsync(editor.Draft.Released);
         return commit;
     }

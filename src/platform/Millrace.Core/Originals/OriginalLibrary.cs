@@ -18,17 +18,19 @@ public sealed class OriginalLibrary
     private readonly LatestCommits _latest;
     private readonly ChangeBatcher _batcher;
     private readonly GarbageLimiter _garbage;
+    private readonly TrashBounds _bounds;
 
-    public OriginalLibrary(IObjectStore store, TimeProvider time)
+    public OriginalLibrary(IObjectStore store, TimeProvider time, TrashEvictionHandler? onEvicted = null)
     {
         var log = new CommitLog(store);
         (Store, _time, _tree, _latest) = (store, time, new(store), new(log, time));
         var trash = new TrashIndex(store, log, _tree);
-        var writer = new IndexWriter(store, log, _latest, _tree, trash, time);
+        var writer = new IndexWriter(store, log, _latest, _tree, trash, time, onEvicted);
         _batcher = new(writer, time);
         Trash = new(store, _latest, trash, _batcher, time);
         Sweep = new(store, log, _tree, writer, Trash, time);
-        _garbage = new(store, log, Sweep, Trash);
+        _garbage = new(store, log, Sweep, Trash, time);
+        _bounds = trash.Bounds;
     }
 
     public IObjectStore Store { get; }
@@ -135,6 +137,7 @@ public sealed class OriginalLibrary
         var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
         var change = new OriginalChange(original.Version, upload.Path, original, conditions, upload.MovedFrom);
         var uploading = _garbage.AddUploading(tenant, upload.Path, original.Bytes);
+        _bounds.AddCopying(change.CopiedBytes);
         try
         {
             var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
@@ -142,7 +145,7 @@ public sealed class OriginalLibrary
             if (await IsStoredAsync(tenant, change, expected.Before, cancellationToken))
                 return expected with { Status = WriteStatus.Repeated, After = expected.Before };
             var hasRoom = conditions.Garbage is not { } limit
-                || await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit);
+                || await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit, mayEvict: !change.IsRestore);
 
             // A fast import exceeds the limit with its index alone, but only by a few seconds' worth.
             if (!hasRoom && ((expected.Before ?? upload.MovedFrom) is not null || uploading > 0))
@@ -152,6 +155,7 @@ public sealed class OriginalLibrary
         finally
         {
             _garbage.AddUploading(tenant, upload.Path, -original.Bytes);
+            _bounds.AddCopying(-change.CopiedBytes);
         }
     }
 
@@ -164,7 +168,8 @@ public sealed class OriginalLibrary
         if (expected.Status != WriteStatus.Written) return expected;
 
         // A deletion is allowed even if the garbage stays above the limit.
-        if (conditions.Garbage is { } limit) _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit);
+        if (conditions.Garbage is { } limit)
+            _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit, mayEvict: true);
         var result = await WriteAsync(tenant, change, default, cancellationToken);
         if (IsLowOnSpace) await ReleaseGarbageAsync(tenant);
         return result;
@@ -217,7 +222,7 @@ public sealed class OriginalLibrary
 
         // A large file can displace more entries than one commit removes.
         if (editor.Trash is { Removed: >= TrashEditor.RemovalsMax, Limit: { } limit })
-            await Trash.TrimAsync(tenant, DateTimeOffset.MinValue, limit, cancellationToken);
+            await Trash.TrimAsync(tenant, limit, cancellationToken);
         if (result.Status == WriteStatus.Written || result.After?.Version == change.Id) return result;
 
         // No commit lists the objects of a write that lost a race, so they would not count as garbage.

@@ -41,47 +41,62 @@ public sealed class OriginalSweep
         return true;
     }
 
-    /// <summary>Removes expired files from all trashes, and the oldest other files while space is low.</summary>
-    public async Task ExpireTrashAsync(GarbageLimit limit, CancellationToken cancellationToken)
+    /// <summary>Removes expired files from all trashes.</summary>
+    public async Task ExpireTrashAsync(CancellationToken cancellationToken)
     {
         var now = await ReadClockAsync(cancellationToken);
-        var tenants = await ListKeysAsync(OriginalKeys.Trash, null, cancellationToken).Select(TrashMarker.Parse)
-            .Where(marker => marker?.DueAt <= now || (marker?.DueAt is not null && IsLowOnSpace()))
-            .OrderBy(marker => marker!.DueAt).GroupBy(marker => marker!.Tenant).ToListAsync(cancellationToken);
-
-        // One tenant at a time frees no more than the disk needs.
-        var options = IsLowOnSpace() ? new() { MaxDegreeOfParallelism = 1 } : Limit(cancellationToken);
-        var failure = await VisitAsync(tenants, options, async (markers, _) =>
+        var tenants = await ListMarkersAsync(cancellationToken).Where(marker => marker.DueAt <= now)
+            .GroupBy(marker => marker.Tenant).ToListAsync(cancellationToken);
+        var failure = await VisitAsync(tenants, Limit(cancellationToken), async (markers, _) =>
         {
-            await _trash.ExpireAsync(markers.Key, now, limit, cancellationToken);
+            await _trash.ExpireAsync(markers.Key, now, cancellationToken);
 
             // An older release deletes states without their markers.
             foreach (var marker in markers)
             {
-                if (await _store.HeadAsync(OriginalKeys.Node(marker!.Tenant, marker.Name), cancellationToken) is null)
+                if (await _store.HeadAsync(OriginalKeys.Node(marker.Tenant, marker.Name), cancellationToken) is null)
                     await _store.DeleteAsync(marker.Key, cancellationToken);
             }
         });
         if (failure is not null) throw failure;
+    }
 
-        bool IsLowOnSpace() => GarbageLimit.GetShortfall(_store) > 0;
+    /// <summary>While space is low, deletes garbage, and then evicts files from the trashes.</summary>
+    public async Task FreeSpaceAsync(GarbageLimit limit, CancellationToken cancellationToken)
+    {
+        if (GarbageLimit.GetShortfall(_store) == 0) return;
+        var now = await ReadClockAsync(cancellationToken);
+        var tenants = await ListTenantsAsync(cancellationToken).ToListAsync(cancellationToken);
+        var collectionFailure = await VisitAsync(
+            tenants, Limit(cancellationToken),
+            (tenant, canceled) => CollectCommitsAsync(tenant, now - limit.Grace, now, int.MaxValue, canceled));
+        await _store.CompactAsync(cancellationToken);
+
+        // One tenant at a time frees no more than the disk needs.
+        var owners = await ListMarkersAsync(cancellationToken).Where(marker => marker.DueAt is not null)
+            .OrderBy(marker => marker.DueAt).Select(marker => marker.Tenant).Distinct().ToListAsync(cancellationToken);
+        var evictionFailure = await VisitAsync(
+            owners, new() { MaxDegreeOfParallelism = 1 },
+            (tenant, _) => _trash.FreeSpaceAsync(tenant, limit, cancellationToken));
+        if ((collectionFailure ?? evictionFailure) is { } failure) throw failure;
     }
 
     /// <summary>Deletes the objects that have not been needed for the given time.</summary>
     public async Task CollectAsync(TimeSpan keep, CancellationToken cancellationToken)
     {
-        var before = await ReadClockAsync(cancellationToken) - keep;
+        var now = await ReadClockAsync(cancellationToken);
+        var before = now - keep;
         var changes = _store.ListAsync(OriginalKeys.Changes, null, cancellationToken)
             .TakeWhile(head => head.ModifiedAt < before - WriteDurationMax)
             .Select(head => OriginalKeys.ParseChange(head.Key)).Where(change => change is not null)
             .Select(change => change!.Value);
-        ObjectStoreException? failure = null;
+        var failure = await CorrectDatesAsync(now, cancellationToken);
         await foreach (var batch in changes.Chunk(BatchSize))
         {
             var tenants = batch.GroupBy(change => change.Tenant, change => change.Id);
             failure = await VisitAsync(
                 tenants, Limit(cancellationToken),
-                (tenant, canceled) => CollectTenantAsync(tenant.Key, tenant, before, canceled)) ?? failure;
+                (tenant, canceled) => CollectTenantAsync(tenant.Key, tenant, before, now, canceled)) ?? failure;
         }
         if (failure is not null) throw failure;
     }
@@ -139,6 +154,21 @@ public sealed class OriginalSweep
         return failure;
     }
 
+    // A commit that is dated in the future is neither billed nor collected until it has a successor.
+    private async Task<ObjectStoreException?> CorrectDatesAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        var future = now + TimeSpan.FromDays(1);
+        var start = ObjectKey.Parse($"{OriginalKeys.Changes}{Guid.CreateVersion7(future):N}");
+        var tenants = await ListKeysAsync(OriginalKeys.Changes, start, cancellationToken)
+            .Select(key => OriginalKeys.ParseChange(key)?.Tenant).OfType<string>().Distinct()
+            .ToListAsync(cancellationToken);
+        return await VisitAsync(tenants, Limit(cancellationToken), async (tenant, canceled) =>
+        {
+            var latest = await _log.ReadLatestAsync(tenant, IndexCommit.None, canceled);
+            if (latest.At > future) await _trash.TouchAsync(tenant);
+        });
+    }
+
     // An edge that has not learned of the tenant's deletion can store an original after the erasure. The tenant is
     // only listed again, because management must confirm every erasure.
     private async Task ReopenErasureAsync(string tenant, CancellationToken cancellationToken)
@@ -149,11 +179,12 @@ public sealed class OriginalSweep
     }
 
     private async Task CollectTenantAsync(
-        string tenant, IEnumerable<Guid> changes, DateTimeOffset before, CancellationToken cancellationToken)
+        string tenant, IEnumerable<Guid> changes, DateTimeOffset before, DateTimeOffset now,
+        CancellationToken cancellationToken)
     {
         await ReopenErasureAsync(tenant, cancellationToken);
         int collected;
-        do collected = await CollectCommitsAsync(tenant, before, BatchSize, cancellationToken);
+        do collected = await CollectCommitsAsync(tenant, before, now, BatchSize, cancellationToken);
         while (collected == BatchSize);
 
         // The garbage of a commit includes its announcements, so the remaining ones belong to failed writes.
@@ -170,14 +201,14 @@ public sealed class OriginalSweep
 
     /// <summary>Deletes the garbage of a tenant's oldest commits, and returns the number of those commits.</summary>
     internal async Task<int> CollectCommitsAsync(
-        string tenant, DateTimeOffset before, int countMax, CancellationToken cancellationToken)
+        string tenant, DateTimeOffset before, DateTimeOffset now, int countMax, CancellationToken cancellationToken)
     {
         var collected = await _log.ReadCollectedAsync(tenant, cancellationToken);
         var oldest = await _log.ListAsync(tenant, cancellationToken).FirstOrDefaultAsync(cancellationToken);
         var first = Math.Max(collected + 1, oldest);
         List<string> committedNodes = [];
         while (committedNodes.Count < countMax
-            && await _log.ReadIfOlderAsync(tenant, first + committedNodes.Count, before, cancellationToken)
+            && await _log.ReadIfOlderAsync(tenant, first + committedNodes.Count, before, now, cancellationToken)
                 is { } commit)
         {
             await DeleteGarbageAsync(commit, cancellationToken);
@@ -214,6 +245,9 @@ public sealed class OriginalSweep
                 && !OriginalKeys.GetName(node.Key).StartsWith(namePrefixes[(int)node.Index], StringComparison.Ordinal))
             .Select(node => node.Key);
     }
+
+    private IAsyncEnumerable<TrashMarker> ListMarkersAsync(CancellationToken cancellationToken) =>
+        ListKeysAsync(OriginalKeys.Trash, null, cancellationToken).Select(TrashMarker.Parse).OfType<TrashMarker>();
 
     private IAsyncEnumerable<ObjectKey> ListKeysAsync(
         string prefix, ObjectKey? after, CancellationToken cancellationToken) =>

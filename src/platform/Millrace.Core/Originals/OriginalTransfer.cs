@@ -32,13 +32,27 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             },
             () => source.Trash.RemoveAsync(tenant, [entry.Id], null), cancellationToken);
 
-    /// <summary>Copies the period of the trash, unless the tenant has changed it in the target.</summary>
-    public async Task CopyKeepAsync(string tenant, CancellationToken cancellationToken)
+    /// <summary>
+    /// Copies the bound of the trash, its eviction records, and its period unless the tenant has changed that in the
+    /// target. Call this before the files move.
+    /// </summary>
+    public async Task PrepareTrashAsync(string tenant, CancellationToken cancellationToken)
     {
         var from = await source.Trash.ListAsync(tenant, new(Limit: 0), cancellationToken);
         var to = await target.Trash.ListAsync(tenant, new(Limit: 0), cancellationToken);
         if (to.Keep == OriginalTrash.KeepDefault && from.Keep != to.Keep)
             await target.Trash.SetKeepAsync(tenant, from.Keep);
+        var peak = await source.Trash.ReadPeakAsync(tenant, cancellationToken);
+        await target.Trash.ImportPeakAsync(tenant, peak, cancellationToken);
+        var query = new TrashQuery { IncludesEvicted = true };
+        do
+        {
+            var page = await source.Trash.ListAsync(tenant, query, cancellationToken);
+            var records = page.Entries.Where(entry => entry.IsEvicted).ToList();
+            if (records.Count > 0) await target.Trash.ImportEvictedAsync(tenant, records);
+            query = query with { After = page.Next };
+        }
+        while (query.After is not null);
     }
 
     private async Task<string?> MoveAsync(

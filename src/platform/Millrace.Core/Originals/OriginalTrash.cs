@@ -4,9 +4,9 @@ using Millrace.Core.Objects;
 namespace Millrace.Core.Originals;
 
 /// <summary>
-/// The deleted and replaced originals of all tenants in one object store. To restore an entry, upload its file with
-/// <see cref="OriginalUpload.RestoredFrom"/>. Methods throw <see cref="ObjectStoreException"/> if the store fails, and
-/// a write may then have taken effect. Thread-safe.
+/// The deleted and replaced originals of all tenants in one object store. <see cref="OriginalRestorer"/> restores
+/// them. Methods throw <see cref="ObjectStoreException"/> if the store fails, and a write may then have taken effect.
+/// Thread-safe.
 /// </summary>
 public sealed class OriginalTrash
 {
@@ -48,15 +48,24 @@ public sealed class OriginalTrash
         return Task.FromResult(1);
     });
 
-    /// <summary>Deletes entries permanently, and returns the number of those that existed.</summary>
+    /// <summary>Deletes entries and eviction records permanently, and returns the number of the entries.</summary>
     /// <param name="limit">The store's limit, or null to leave the files to the sweep.</param>
-    public Task<int> RemoveAsync(string tenant, IReadOnlyList<string> ids, GarbageLimit? limit) =>
-        EditAsync(tenant, async (_, trash, cancellationToken) =>
+    public async Task<int> RemoveAsync(string tenant, IReadOnlyList<string> ids, GarbageLimit? limit)
+    {
+        var entries = 0;
+        await EditAsync(tenant, async (_, trash, cancellationToken) =>
         {
-            var before = trash.Removed;
-            foreach (var id in ids) await trash.RemoveAsync(id, _index.GetReleaseAge(limit), cancellationToken);
-            return trash.Removed - before;
+            var (before, records) = (trash.Removed, 0);
+            foreach (var id in ids)
+            {
+                await trash.RemoveAsync(id, _index.GetReleaseAge(limit), cancellationToken);
+                if (await trash.Evicted.RemoveAsync(id, cancellationToken)) records++;
+            }
+            entries = trash.Removed - before;
+            return entries + records;
         });
+        return entries;
+    }
 
     /// <summary>Stores an entry of another store with its file, unless its ID exists.</summary>
     public Task ImportAsync(string tenant, TrashedOriginal entry, ReadOnlyMemory<byte> content)
@@ -67,30 +76,75 @@ public sealed class OriginalTrash
             tenant, async (_, trash, canceled) => await trash.TryAddAsync(copy, canceled) ? 1 : 0, (id, content));
     }
 
-    /// <summary>Calls <see cref="TrimAsync"/> if an entry has expired or space is low.</summary>
-    internal async Task ExpireAsync(
-        string tenant, DateTimeOffset now, GarbageLimit limit, CancellationToken cancellationToken)
+    /// <summary>Stores the eviction records of another store.</summary>
+    internal Task ImportEvictedAsync(string tenant, IReadOnlyList<TrashedOriginal> records) =>
+        EditAsync(tenant, async (_, trash, canceled) =>
+        {
+            foreach (var record in records) await trash.Evicted.AddAsync(record.ToItem(), canceled);
+            return records.Count;
+        });
+
+    /// <summary>Returns the peak of stored bytes that bounds a tenant's trash.</summary>
+    internal async Task<long> ReadPeakAsync(string tenant, CancellationToken cancellationToken)
     {
-        var isLowOnSpace = GarbageLimit.GetShortfall(_store) > 0;
-        if (await ReadAsync(tenant, cancellationToken) is { DueAt: { } due } && (due <= now || isLowOnSpace))
-            await TrimAsync(tenant, now, limit, cancellationToken);
+        var commit = await _latest.ReadAsync(tenant, cancellationToken);
+        var state = await _index.ReadAsync(tenant, commit, cancellationToken);
+        var start = TrashBounds.GetPeriodStart(_time.GetUtcNow(), state.Keep, TrashedOriginal.GetFirstTime(state.Root));
+        return await _index.Bounds.ReadPeakAsync(tenant, commit, state.ImportedPeak, start, cancellationToken);
     }
 
-    /// <summary>Removes the entries that have expired at a given time, and those beyond the trash's bounds.</summary>
-    internal async Task TrimAsync(
-        string tenant, DateTimeOffset now, GarbageLimit limit, CancellationToken cancellationToken)
+    /// <summary>Raises a trash's bound by the peak of another store, for one period.</summary>
+    internal async Task ImportPeakAsync(string tenant, long bytes, CancellationToken cancellationToken)
+    {
+        var own = await ReadPeakAsync(tenant, cancellationToken);
+        await EditAsync(tenant, (editor, trash, _) =>
+        {
+            // A transfer that is resumed must not add the peak again.
+            var now = editor.Draft.Now;
+            var isIncluded = trash.ImportedPeak is { } known && known.Bytes >= bytes && known.At + trash.Keep > now;
+            trash.ImportedPeak = new(isIncluded ? own : own + bytes, now);
+            return Task.FromResult(1);
+        });
+    }
+
+    /// <summary>Stores a commit that changes nothing but the time of the latest commit.</summary>
+    internal Task TouchAsync(string tenant) => EditAsync(tenant, (_, _, _) => Task.FromResult(1));
+
+    /// <summary>Removes the entries that have expired at a given time.</summary>
+    internal async Task ExpireAsync(string tenant, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if ((await ReadAsync(tenant, cancellationToken)).DueAt <= now)
+            await ShrinkAsync(tenant, (_, trash, canceled) => trash.ExpireAsync(now, canceled), cancellationToken);
+    }
+
+    /// <summary>Calls <see cref="TrimAsync"/> if space is low.</summary>
+    internal async Task FreeSpaceAsync(string tenant, GarbageLimit limit, CancellationToken cancellationToken)
+    {
+        if (GarbageLimit.GetShortfall(_store) > 0 && (await ReadAsync(tenant, cancellationToken)).Count > 0)
+            await TrimAsync(tenant, limit, cancellationToken);
+    }
+
+    /// <summary>Evicts the entries beyond the trash's bounds.</summary>
+    internal Task TrimAsync(string tenant, GarbageLimit limit, CancellationToken cancellationToken) => ShrinkAsync(
+        tenant,
+        async (editor, trash, canceled) =>
+        {
+            var before = trash.Removed;
+            await editor.TrimTrashAsync(limit, canceled);
+            return trash.Removed - before;
+        },
+        cancellationToken);
+
+    // Repeats an edit for as long as it removes as much as one commit can.
+    private async Task ShrinkAsync(
+        string tenant, Func<IndexEditor, TrashEditor, CancellationToken, Task<int>> edit,
+        CancellationToken cancellationToken)
     {
         int removed;
         do
         {
             cancellationToken.ThrowIfCancellationRequested();
-            removed = await EditAsync(tenant, async (editor, trash, canceled) =>
-            {
-                var before = trash.Removed;
-                await trash.RemoveOldestAsync(deletedAt => deletedAt + trash.Keep <= now, null, canceled);
-                await editor.TrimTrashAsync(limit, canceled);
-                return trash.Removed - before;
-            });
+            removed = await EditAsync(tenant, edit);
             if (GarbageLimit.GetShortfall(_store) > 0) await _store.CompactAsync(cancellationToken);
         }
         while (removed >= TrashEditor.RemovalsMax);

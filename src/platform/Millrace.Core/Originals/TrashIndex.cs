@@ -1,14 +1,17 @@
+using System.Runtime.CompilerServices;
 using Millrace.Core.Objects;
 
 namespace Millrace.Core.Originals;
 
-/// <summary>Reads and stores the states of trashes, and computes their bounds. Thread-safe.</summary>
+/// <summary>Reads and stores the states of trashes. Thread-safe.</summary>
 internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tree)
 {
     private const long CacheBytesMax = 16L << 20;
     private const int RecentCommitsMax = 16;
 
-    private readonly GenerationCache<TrashState> _states = new(CacheBytesMax, state => state.Root.EstimateBytes());
+    private readonly GenerationCache<TrashState> _states = new(CacheBytesMax, state => state.EstimateBytes());
+
+    public TrashBounds Bounds { get; } = new(store, log);
 
     /// <summary>Returns the trash that belongs to a commit.</summary>
     public async ValueTask<TrashState> ReadAsync(string tenant, IndexCommit commit, CancellationToken cancellationToken)
@@ -37,16 +40,19 @@ internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tr
     public async Task<TrashPage> ListAsync(
         string tenant, TrashState state, TrashQuery query, CancellationToken cancellationToken)
     {
-        var page = new TrashPage([], null, state.Keep, state.Count, state.Bytes);
+        var page = new TrashPage([], null, state.Keep, state.Count, state.Bytes)
+        {
+            LastUnrecordedId = state.Evicted?.LastDropped,
+        };
         var (entries, examined, last) = (new List<TrashedOriginal>(), 0, "");
         var prefix = OriginalPath.Normalize(query.Prefix);
-        await foreach (var item in ListItemsAsync(tenant, state.Root, query, cancellationToken))
+        await foreach (var entry in ListEntriesAsync(tenant, state, query, cancellationToken))
         {
             if (entries.Count == query.Limit || ++examined > OriginalQuery.ExaminedMax)
                 return page with { Entries = entries, Next = last };
-            last = item.Path;
-            if (OriginalPath.Normalize(item.Trashed!.Path).StartsWith(prefix, StringComparison.Ordinal))
-                entries.Add(TrashedOriginal.FromItem(item));
+            last = entry.Id;
+            if (OriginalPath.Normalize(entry.Original.Path).StartsWith(prefix, StringComparison.Ordinal))
+                entries.Add(entry);
         }
         return page with { Entries = entries };
     }
@@ -58,22 +64,26 @@ internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tr
     public TimeSpan? GetReleaseAge(GarbageLimit? limit) =>
         limit?.BytesMax is null && store.FreeBytes is null ? null : limit?.Grace;
 
-    /// <summary>Returns the size to which a trash must shrink.</summary>
-    /// <param name="stored">The tenant's stored bytes after the new commit, and their peak during it.</param>
-    public async Task<long> GetBytesMaxAsync(
-        CommitDraft draft, TrashEditor trash, GarbageLimit limit, (long Bytes, long Peak) stored,
-        CancellationToken cancellationToken)
+    // Merges the entries and the eviction records, which are sorted alike.
+    private async IAsyncEnumerable<TrashedOriginal> ListEntriesAsync(
+        string tenant, TrashState state, TrashQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var fitting = Math.Max(0, trash.Bytes - GarbageLimit.GetShortfall(store));
-        if (limit.BytesMax is { } configured) return Math.Min(fitting, Math.Max(configured, stored.Bytes));
-
-        // A small tenant can undo several replacements. The index counts too, because tiny files are smaller than it.
-        var peak = Math.Max(GarbageLimit.BytesDefault - (trash.Count * IndexNode.ItemBytes), stored.Peak);
-        if (fitting <= peak) return fitting;
-        var history = new StoredBytes(0, 0, await log.ReadDaysAsync(draft.Tenant, draft.Basis, cancellationToken));
-        var first = DateOnly.FromDateTime((draft.Now - trash.Keep).UtcDateTime);
-        var peaks = history.Days.Where(day => day.Day > first).Select(day => day.Peak);
-        return Math.Min(fitting, peaks.Append(history.GetPeak(first)).Append(peak).Max());
+        var records = query.IncludesEvicted ? state.Evicted?.Root : null;
+        await using var evicted = ListItemsAsync(tenant, records ?? IndexNode.Empty, query, cancellationToken)
+            .Select(item => TrashedOriginal.FromItem(item) with { IsEvicted = true })
+            .GetAsyncEnumerator(cancellationToken);
+        var hasEvicted = await evicted.MoveNextAsync();
+        var direction = query.IsOldestFirst ? 1 : -1;
+        await foreach (var item in ListItemsAsync(tenant, state.Root, query, cancellationToken))
+        {
+            while (hasEvicted && direction * string.CompareOrdinal(evicted.Current.Id, item.Path) < 0)
+            {
+                yield return evicted.Current;
+                hasEvicted = await evicted.MoveNextAsync();
+            }
+            yield return TrashedOriginal.FromItem(item);
+        }
+        for (; hasEvicted; hasEvicted = await evicted.MoveNextAsync()) yield return evicted.Current;
     }
 
     private IAsyncEnumerable<StoredOriginal> ListItemsAsync(

@@ -15,12 +15,35 @@ internal sealed record TrashState(string Name, TimeSpan Keep, long Count, long B
     /// <summary>The trash of a tenant that has never stored an original.</summary>
     public static TrashState New { get; } = None with { Keep = OriginalTrash.KeepDefault };
 
-    /// <summary>The time at which the oldest entry expires, or null if the trash is empty.</summary>
+    /// <summary>The entries that were evicted before their time, or null. Release 0.5 drops this property.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EvictionRecords? Evicted { get; init; }
+
+    /// <summary>The bound that came with the entries of another store, or null. Release 0.5 drops it too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImportedPeak? ImportedPeak { get; init; }
+
+    /// <summary>The time at which the oldest entry or eviction record expires, or null if there is none.</summary>
     [JsonIgnore]
-    public DateTimeOffset? DueAt => Count == 0 ? null : TrashedOriginal.GetTime(Root.GetFirstPath()) + Keep;
+    public DateTimeOffset? DueAt =>
+        new[] { Root, Evicted?.Root ?? IndexNode.Empty }.Min(TrashedOriginal.GetFirstTime) + Keep;
+
+    public long EstimateBytes() => Root.EstimateBytes() + (Evicted?.Root.EstimateBytes() ?? 0);
 
     public ObjectKey GetMarker(string tenant) => new TrashMarker(tenant, Name, DueAt).Key;
 }
+
+/// <summary>The entries whose files have been evicted, until they expire. The property names are stored.</summary>
+/// <param name="Root">A tree like <see cref="TrashState.Root"/>.</param>
+/// <param name="LastDropped">The highest ID whose record was dropped because there were too many, or null.</param>
+internal sealed record EvictionRecords(long Count, IndexNode Root, string? LastDropped)
+{
+    public static EvictionRecords None { get; } = new(0, IndexNode.Empty, null);
+}
+
+/// <summary>A peak of stored bytes that counts for the trash but is not billed. The names are stored.</summary>
+/// <param name="At">The time of the import, from which the peak counts for one period.</param>
+internal sealed record ImportedPeak(long Bytes, DateTimeOffset At);
 
 /// <summary>
 /// The key of an empty object that leads to a <see cref="TrashState"/>. One listing tells the sweep which trashes have

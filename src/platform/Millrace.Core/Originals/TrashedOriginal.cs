@@ -12,6 +12,9 @@ public sealed record TrashedOriginal(string Id, bool IsReplaced, StoredOriginal 
     /// <summary>The time of the deletion or replacement, to the millisecond.</summary>
     public DateTimeOffset DeletedAt => GetTime(Id);
 
+    /// <summary>Whether the file has been evicted, so that only this record of it remains.</summary>
+    public bool IsEvicted { get; init; }
+
     public static bool IsId(string text) => text.Length == IdLength && text.All(char.IsAsciiHexDigitLower);
 
     /// <summary>Returns a text that sorts before the IDs of this time and after all earlier IDs.</summary>
@@ -24,6 +27,10 @@ public sealed record TrashedOriginal(string Id, bool IsReplaced, StoredOriginal 
 
     internal static DateTimeOffset GetTime(string id) => DateTimeOffset.FromUnixTimeMilliseconds(
         long.Parse(id.AsSpan(0, TimeDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture));
+
+    /// <summary>Returns the time of the oldest item in a trash's tree, or null if the tree is empty.</summary>
+    internal static DateTimeOffset? GetFirstTime(IndexNode root) =>
+        root is { Originals: [], Children: [] } ? null : GetTime(root.GetFirstPath());
 
     internal static TrashedOriginal FromItem(StoredOriginal item) =>
         new(item.Path, item.Trashed!.IsReplaced, item with { Path = item.Trashed.Path, Trashed = null });
@@ -48,6 +55,12 @@ public sealed record TrashQuery(
 
     public bool IsOldestFirst { get; init; }
 
+    /// <summary>Whether to list the records of evicted entries too.</summary>
+    public bool IncludesEvicted { get; init; }
+
+    /// <summary>Returns whether the selected period starts no later than an entry.</summary>
+    public bool StartsBefore(string id) => Since is { } since && since <= TrashedOriginal.GetTime(id);
+
     /// <summary>Returns whether an original was restored from the selected period, before a given entry.</summary>
     public bool IsSupersededBy(TrashedOriginal entry, StoredOriginal? current) => current?.RestoredFrom is { } id
         && (Since is not { } since
@@ -61,4 +74,8 @@ public sealed record TrashQuery(
 /// <param name="Count">The number of all of the tenant's entries.</param>
 /// <param name="Bytes">The size of all of the tenant's entries.</param>
 public sealed record TrashPage(
-    IReadOnlyList<TrashedOriginal> Entries, string? Next, TimeSpan Keep, long Count, long Bytes);
+    IReadOnlyList<TrashedOriginal> Entries, string? Next, TimeSpan Keep, long Count, long Bytes)
+{
+    /// <summary>The newest evicted entry of which no record remains although it has not expired, or null.</summary>
+    public string? LastUnrecordedId { get; init; }
+}

@@ -13,11 +13,22 @@ internal sealed class TreeEditor(CommitDraft draft, IndexTree tree, IndexNode ro
     {
         var node = Root;
         while (node.Children.Count > 0)
-        {
-            var name = node.Children[node.FindChild(path)].Name;
-            node = draft.Nodes.GetValueOrDefault(name) ?? await tree.ReadAsync(draft.Tenant, name, cancellationToken);
-        }
+            node = await ReadAsync(node.Children[node.FindChild(path)], cancellationToken);
         return node.Originals.FirstOrDefault(each => each.Path == path);
+    }
+
+    /// <summary>Returns the originals with the highest paths, in descending order.</summary>
+    public async Task<List<StoredOriginal>> ListLastAsync(int count, CancellationToken cancellationToken)
+    {
+        List<StoredOriginal> found = [.. Root.Originals.Reverse()];
+        var pending = new Stack<IndexChild>(Root.Children);
+        while (found.Count < count && pending.TryPop(out var next))
+        {
+            var node = await ReadAsync(next, cancellationToken);
+            found.AddRange(node.Originals.Reverse());
+            foreach (var child in node.Children) pending.Push(child);
+        }
+        return [.. found.Take(count)];
     }
 
     /// <summary>Stores an original at a path, or removes the path if the original is null.</summary>
@@ -55,6 +66,9 @@ internal sealed class TreeEditor(CommitDraft draft, IndexTree tree, IndexNode ro
         <= IndexNode.ItemsMax => [items],
         _ => [items[..(items.Count / 2)], items[(items.Count / 2)..]],
     };
+
+    private async ValueTask<IndexNode> ReadAsync(IndexChild child, CancellationToken cancellationToken) =>
+        draft.Nodes.GetValueOrDefault(child.Name) ?? await tree.ReadAsync(draft.Tenant, child.Name, cancellationToken);
 
     // Returns a node that is about to be replaced.
     private async ValueTask<IndexNode> TakeAsync(IndexChild child, CancellationToken cancellationToken)

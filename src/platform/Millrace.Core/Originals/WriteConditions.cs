@@ -79,6 +79,9 @@ public enum WriteStatus
 
     /// <summary>The tenant's garbage is above its limit and too recent to delete.</summary>
     TooMuchGarbage,
+
+    /// <summary>The file to restore is missing or does not match its hash.</summary>
+    Damaged,
 }
 
 /// <summary>The result of an upload or a deletion.</summary>

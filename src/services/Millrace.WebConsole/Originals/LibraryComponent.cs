@@ -44,6 +44,8 @@ public abstract class LibraryComponent : ConsoleComponent
             {
                 Trash.PathInUse => "Other images have these paths. To replace one, restore its entry in the trash.",
                 "storage-limit-exceeded" => "The plan's storage limit is reached. Delete other originals first.",
+                "trash-entry-evicted" or "trash-evictions-unrecorded" =>
+                    "The trash was full, and evicted the files early. They can only come from a backup.",
                 _ => $"The error is {group.Key}.",
             };
             Snackbar.Add($"Did not restore {DescribeSkipped([.. group])}. {advice}", Severity.Error);
@@ -51,7 +53,7 @@ public abstract class LibraryComponent : ConsoleComponent
     }
 
     protected static string DescribeSkipped(IReadOnlyList<SkippedEntry> entries) =>
-        Format.Abbreviate([.. entries.Select(entry => entry.Path!)]);
+        Format.Abbreviate([.. entries.Select(entry => entry.Path ?? "older entries")]);
 
     // The period of the deletion is read from the trash, because the console's clock can differ from the edge's.
     private async Task DeleteWithUndoAsync(string subject, IReadOnlyList<string> paths)

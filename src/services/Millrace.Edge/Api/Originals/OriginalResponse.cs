@@ -28,6 +28,7 @@ internal static class OriginalResponse
         WriteStatus.Written or WriteStatus.Repeated => null,
         WriteStatus.TooMuchGarbage =>
             Problem.Create(OriginalProblems.ReplacingTooFast) with { RetryAfter = conditions.Garbage!.Grace },
+        WriteStatus.Damaged => Problem.Create(OriginalProblems.Corrupt),
         WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
         WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
         _ => Problem.Create(OriginalProblems.StorageLimitExceeded) with

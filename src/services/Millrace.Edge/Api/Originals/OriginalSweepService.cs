@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Clocks;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Sources;
@@ -18,9 +19,13 @@ internal sealed partial class OriginalSweepService(
     ILogger<OriginalSweepService> log, IOriginalsFeed? feed = null, IdentityReader? reader = null,
     IdentityCache? identities = null) : BackgroundService
 {
+    private readonly ClockGuard _clock = new(time, options.Value.ClockRest);
+
     /// <summary>Runs one pass, unless another edge has started one in the current interval.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
+        // The guard must see the clock in every interval, including those that another edge claims.
+        _ = _clock.IsStable();
         await TryAsync(() => libraries.MarkSharingAsync(cancellationToken));
         foreach (var library in libraries.All)
         {
@@ -29,9 +34,10 @@ internal sealed partial class OriginalSweepService(
                 async () => isClaimed = await sweep.TryClaimAsync(options.Value.SweepInterval, cancellationToken));
             if (!isClaimed) continue;
             await TryAsync(() => EraseTenantsAsync(sweep, cancellationToken));
-            await TryAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
-            await TryAsync(() => sweep.ExpireTrashAsync(options.Value.GetGarbageLimit(), cancellationToken));
-            await TryAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
+            await TryWithStableClockAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
+            await TryWithStableClockAsync(() => sweep.ExpireTrashAsync(cancellationToken));
+            await TryWithStableClockAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
+            await TryAsync(() => sweep.FreeSpaceAsync(options.Value.GetGarbageLimit(), cancellationToken));
             await TryAsync(() => library.Store.CompactAsync(cancellationToken));
         }
     }
@@ -60,6 +66,9 @@ internal sealed partial class OriginalSweepService(
             });
         }
     }
+
+    // A single server's store has the server's clock, so a clock that is a week ahead would empty every trash.
+    private Task TryWithStableClockAsync(Func<Task> step) => _clock.IsStable() ? TryAsync(step) : Task.CompletedTask;
 
     [SuppressMessage("Design", "CA1031", Justification = "Background loop: the next pass retries.")]
     private async Task TryAsync(Func<Task> step)

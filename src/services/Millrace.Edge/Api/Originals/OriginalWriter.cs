@@ -40,15 +40,16 @@ internal sealed partial class OriginalWriter(
         return problem;
     }
 
-    /// <summary>Stores an original without responding.</summary>
-    public async Task<(WriteResult Result, Problem? Problem)> StoreAsync(
-        Caller caller, OriginalUpload upload, WriteConditions conditions)
+    /// <summary>Restores an entry of the trash without responding.</summary>
+    public async Task<(WriteResult Result, Problem? Problem)> RestoreAsync(
+        Caller caller, TrashedOriginal entry, string path, bool overwrite, CancellationToken cancellationToken)
     {
-        conditions = AddLimits(conditions, caller);
-        var result = await libraries.Select(caller).PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
+        var limits = AddLimits(WriteConditions.None, caller);
+        var result = await new OriginalRestorer(libraries.Select(caller))
+            .RestoreAsync(caller.Tenant, entry, path, overwrite, limits, cancellationToken);
         if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
-        if (result.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
-        return (result, OriginalResponse.ToProblem(result, conditions));
+        var isInUse = result.Status == WriteStatus.PreconditionFailed;
+        return (result, isInUse ? OriginalResponse.PathInUse : OriginalResponse.ToProblem(result, limits));
     }
 
     public async Task<Problem?> DeleteAsync(HttpContext context, string path, WriteConditions conditions)
@@ -76,6 +77,16 @@ internal sealed partial class OriginalWriter(
         });
         await ApiJson.SendAsync(context, new OriginalDeletionDto(deleted, page.Next is not null));
         return null;
+    }
+
+    private async Task<(WriteResult Result, Problem? Problem)> StoreAsync(
+        Caller caller, OriginalUpload upload, WriteConditions conditions)
+    {
+        conditions = AddLimits(conditions, caller);
+        var result = await libraries.Select(caller).PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
+        if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
+        if (result.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
+        return (result, OriginalResponse.ToProblem(result, conditions));
     }
 
     // A used URL still answers a retry of the request that used it.

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
-using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
@@ -11,10 +10,7 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Originals;
 
-/// <summary>
-/// Handles <c>POST /v1/originals:restore</c> and <c>:restore-prefix</c>. A restored file is verified and stored as a
-/// new version, so that no cleanup of the trash can delete the file of a live original.
-/// </summary>
+/// <summary>Handles <c>POST /v1/originals:restore</c> and <c>:restore-prefix</c>.</summary>
 internal sealed class RestoreEndpoint(
     OriginalActions actions, OriginalLibraries libraries, OriginalWriter writer, AdmissionGate gate)
 {
@@ -23,6 +19,9 @@ internal sealed class RestoreEndpoint(
 
     // Concurrent writes share a commit.
     private static readonly ParallelOptions Writes = new() { MaxDegreeOfParallelism = 32 };
+
+    // Each write needs space for a second copy of its file.
+    private static readonly ParallelOptions OneWrite = new() { MaxDegreeOfParallelism = 1 };
 
     public Task RestoreAsync(HttpContext context) => actions.HandleAsync(context, async text =>
     {
@@ -57,8 +56,8 @@ internal sealed class RestoreEndpoint(
         using var admitted = gate.Enter(
             caller, Lane.Bulk, entry.Original.Bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
-        var (result, problem) = await RestoreAsync(caller, entry, path, request.Overwrite, aborted);
-        if (problem is null) await OriginalResponse.SendAsync(context, result!.After!, isNew: result.Before is null);
+        var (result, problem) = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
+        if (problem is null) await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
         return problem;
     }
 
@@ -78,58 +77,59 @@ internal sealed class RestoreEndpoint(
         var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
         var (library, query) = (libraries.Select(caller), request.Query);
         var page = Shorten(await library.Trash.ListAsync(
-            caller.Tenant, query with { IsOldestFirst = query.Since is not null }, aborted));
-        var entries = page.Entries.DistinctBy(entry => entry.Original.Path).ToList();
+            caller.Tenant, query with { IsOldestFirst = query.Since is not null, IncludesEvicted = true }, aborted));
+        var entries = page.Entries.Where(entry => !entry.IsEvicted).DistinctBy(entry => entry.Original.Path).ToList();
         using var admitted = gate.Enter(
             caller, Lane.Bulk, entries.Sum(entry => entry.Original.Bytes), SubmitEndpoint.UnlimitedWait,
             out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
-        var (problems, restored) = (new Problem?[entries.Count], 0);
-        await Parallel.ForAsync(0, entries.Count, Writes, async (index, _) =>
-        {
-            var (entry, path) = (entries[index], entries[index].Original.Path);
-            if (query.IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
-            problems[index] = (await RestoreAsync(caller, entry, path, request.Overwrite, aborted)).Problem;
-            if (problems[index] is null) Interlocked.Increment(ref restored);
-        });
+        var (restored, problems) = await RestoreEntriesAsync(caller, request, entries, aborted);
         if (problems.FirstOrDefault(problem => problem?.RetryAfter is not null) is { } temporary) return temporary;
-        var canRead = CallerGate.Check(context, KeyScopes.OriginalsRead) is null;
-        var skipped = entries.Zip(problems).Where(each => each.Second is not null).Select(each =>
-            new SkippedEntryDto(each.First.Id, canRead ? each.First.Original.Path : null, each.Second!.Kind.Code));
+        var skipped = entries.Zip(problems).Where(each => each.Second is not null)
+            .Select(each => new SkippedEntryDto(each.First.Id, each.First.Original.Path, each.Second!.Kind.Code))
+            .Concat(await FindMissingAsync(caller, query, page, aborted));
+        if (CallerGate.Check(context, KeyScopes.OriginalsRead) is not null)
+            skipped = skipped.Select(entry => entry with { Path = null });
         await ApiJson.SendAsync(context, new TrashRestorationDto(restored, [.. skipped], page.Next));
         return null;
+    }
+
+    private async Task<(int Restored, Problem?[] Problems)> RestoreEntriesAsync(
+        Caller caller, TrashRequest request, List<TrashedOriginal> entries, CancellationToken aborted)
+    {
+        var library = libraries.Select(caller);
+        var (problems, restored) = (new Problem?[entries.Count], 0);
+        await Parallel.ForAsync(0, entries.Count, library.IsLowOnSpace ? OneWrite : Writes, async (index, _) =>
+        {
+            var (entry, path) = (entries[index], entries[index].Original.Path);
+            if (request.Query.IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
+            problems[index] = (await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted)).Problem;
+            if (problems[index] is null) Interlocked.Increment(ref restored);
+        });
+        return (restored, problems);
+    }
+
+    private async Task<List<SkippedEntryDto>> FindMissingAsync(
+        Caller caller, TrashQuery query, TrashPage page, CancellationToken aborted)
+    {
+        var restorer = new OriginalRestorer(libraries.Select(caller));
+        List<SkippedEntryDto> missing = [];
+        foreach (var entry in page.Entries.Where(entry => entry.IsEvicted).DistinctBy(entry => entry.Original.Path))
+        {
+            if (await restorer.IsMissingAsync(caller.Tenant, query, entry, aborted))
+                missing.Add(new(entry.Id, entry.Original.Path, SkippedEntryDto.Evicted));
+        }
+        if (page is { Next: null, LastUnrecordedId: { } id } && query.StartsBefore(id))
+            missing.Add(new(id, null, SkippedEntryDto.Unrecorded));
+        return missing;
     }
 
     // The files of a page are in memory together.
     private static TrashPage Shorten(TrashPage page)
     {
         var bytes = 0L;
-        var entries = page.Entries.TakeWhile((entry, i) => (bytes += entry.Original.Bytes) <= BytesMax || i == 0)
-            .ToList();
+        var entries = page.Entries
+            .TakeWhile((entry, i) => entry.IsEvicted || (bytes += entry.Original.Bytes) <= BytesMax || i == 0).ToList();
         return entries.Count == page.Entries.Count ? page : page with { Entries = entries, Next = entries[^1].Id };
-    }
-
-    private async Task<(WriteResult? Result, Problem? Problem)> RestoreAsync(
-        Caller caller, TrashedOriginal entry, string path, bool overwrite, CancellationToken cancellationToken)
-    {
-        // A path that has the same file again, for example after an import, is not a conflict.
-        var library = libraries.Select(caller);
-        var current = overwrite ? null : await library.FindAsync(caller.Tenant, path, cancellationToken);
-        if (current is not null && current.Sha256 != entry.Original.Sha256)
-            return (null, OriginalResponse.PathInUse);
-        var conditions = overwrite ? WriteConditions.None
-            : current is null ? new() { IfNoneMatch = [WriteConditions.Any] }
-            : new() { IfMatch = [current.ETag] };
-        byte[] content;
-        try
-        {
-            content = await library.ReadAsync(caller.Tenant, entry.Original, cancellationToken);
-        }
-        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
-        {
-            return (null, Problem.Create(OriginalProblems.Corrupt));
-        }
-        var upload = OriginalUpload.From(entry.Original, path, content) with { RestoredFrom = entry.Id };
-        return await writer.StoreAsync(caller, upload, conditions with { RewritesIdentical = true });
     }
 }

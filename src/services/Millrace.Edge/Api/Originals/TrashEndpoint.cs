@@ -44,7 +44,8 @@ internal sealed partial class TrashEndpoint(
         if (request is { All: false, Query: { Id: null, Prefix: "", Since: null, Until: null } })
             return OriginalRequest.BadParameter("all", "true if there is no id, prefix, since or until");
         var trash = libraries.Select(caller).Trash;
-        var page = await trash.ListAsync(caller.Tenant, request.Query, context.RequestAborted);
+        var page = await trash.ListAsync(
+            caller.Tenant, request.Query with { IncludesEvicted = true }, context.RequestAborted);
         var deleted = page.Entries.Count == 0 ? 0 : await trash.RemoveAsync(
             caller.Tenant, [.. page.Entries.Select(entry => entry.Id)], options.Value.GetGarbageLimit());
         if (deleted > 0) LogEmptied(caller.Tenant, deleted, caller.Key ?? "none");

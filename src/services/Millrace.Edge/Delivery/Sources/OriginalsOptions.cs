@@ -32,8 +32,15 @@ public sealed record OriginalsOptions
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Maximum size of one tenant's trash, or the tenant's stored bytes if those are more. Above it, the oldest files
-    /// are deleted immediately, which can make a running backup of a bucket incomplete. The same limit applies to the
+    /// How long the cleanup lets nothing expire after startup or a system clock jump, to leave time to notice an
+    /// incorrect clock. Range: 0 to 7 days. Default: 1 h.
+    /// </summary>
+    [Range(typeof(TimeSpan), "00:00:00", "7.00:00:00")]
+    public TimeSpan ClockRest { get; init; } = TimeSpan.FromHours(1);
+
+    /// <summary>
+    /// Maximum size of one tenant's trash, or the tenant's stored bytes if those are more. Above it, files are evicted
+    /// and deleted immediately, which can make a running backup of a bucket incomplete. The same limit applies to the
     /// files that wait for ReplacedKeep. Default: the tenant's peak stored bytes during the trash's period, and at
     /// least 32 MiB.
     /// </summary>
