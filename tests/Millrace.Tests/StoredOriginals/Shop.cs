@@ -83,19 +83,29 @@ internal sealed class Shop : IDisposable
             .Order(StringComparer.Ordinal).ToListAsync(Cancel));
 
     /// <summary>Runs a command as a script does, checks its exit code, and returns all its output.</summary>
-    public async Task<string> RunAsync(int exitCode, params string[] arguments) => Check(
-        exitCode, await ChildProcess.RunAsync(new(TestFiles.Executable, ["originals", .. arguments, .. _connection])));
+    public async Task<string> RunAsync(int exitCode, params string[] arguments)
+    {
+        var end = arguments.TakeWhile(argument => argument != "--").Count();
+        string[] words = ["originals", .. arguments[..end], .. _connection, .. arguments[end..]];
+        return Check(exitCode, await ChildProcess.RunAsync(new(TestFiles.Executable, words)));
+    }
 
     public MillraceProcess Start(params string[] arguments) =>
         MillraceProcess.Start(["originals", .. arguments, .. _connection]);
 
-    /// <summary>Passes the undo command in the output of a deletion to a shell.</summary>
-    public static async Task UndoAsync(string output)
+    /// <summary>Passes the undo commands in an output to a shell, and returns their output.</summary>
+    public static async Task<string> UndoAsync(string output, int exitCode = 0)
     {
-        var line = Assert.Single(output.Split('\n'), line => line.Contains("millrace originals trash restore"));
-        var start = new ProcessStartInfo("/bin/sh", ["-c", line]);
+        var start = new ProcessStartInfo("/bin/sh", ["-c", FindUndo(output)]);
         start.Environment["PATH"] = $"{Path.GetDirectoryName(TestFiles.Executable)}:{start.Environment["PATH"]}";
-        Check(0, await ChildProcess.RunAsync(start));
+        return Check(exitCode, await ChildProcess.RunAsync(start));
+    }
+
+    public static string FindUndo(string output)
+    {
+        var lines = output.Split('\n').Where(line => line.StartsWith("  millrace ", StringComparison.Ordinal)).ToList();
+        Assert.Single(lines, line => line.Contains("millrace originals trash restore"));
+        return string.Join('\n', lines);
     }
 
     /// <summary>Runs a command on a terminal, at which the user types an answer.</summary>

@@ -39,15 +39,27 @@ internal static class CopyCommands
             ? await ListPairsAsync(call, ToFolder(from), ToFolder(to))
             : [await FindPairAsync(call, from, to)];
         var sources = pairs.CountBy(pair => call.Names.Normalize(pair.To)).ToDictionary();
-        return await SyncRun.TransferAsync(
-            call, pairs, pair => pair.From.Path, moves ? "renamed" : "copied",
-            (pair, cancel) => sources[call.Names.Normalize(pair.To)] == 1
-                ? TransferAsync(call, pair, moves, cancel)
-                : throw new InvalidDataException(TwinError));
+        var undo = call.Parsed.GetValue(Overwrite) ? await StartUndoAsync(call, from, to, pairs) : null;
+        var result = await SyncRun.TransferAsync(
+            call, pairs, pair => pair.From.Path, moves ? "renamed" : "copied", async (pair, cancel) =>
+            {
+                if (sources[call.Names.Normalize(pair.To)] > 1) throw new InvalidDataException(TwinError);
+                undo?.Record(pair, isDone: false);
+                var bytes = await TransferAsync(call, pair, moves, cancel);
+                undo?.Record(pair, isDone: true);
+                return bytes;
+            });
+        if (undo is not null) await undo.PrintAsync(moves);
+        return result;
     }
 
+    private static Task<OverwriteUndo> StartUndoAsync(
+        OriginalsConnection call, string from, string to, List<CopyPair> pairs) => from.EndsWith('/')
+        ? OverwriteUndo.StartAsync(call, ToFolder(from), ToFolder(to), pairs)
+        : OverwriteUndo.StartAsync(call, pairs[0].From.Path, pairs[0].To, pairs);
+
     private static async Task<long?> TransferAsync(
-        OriginalsConnection call, Pair pair, bool moves, CancellationToken cancel)
+        OriginalsConnection call, CopyPair pair, bool moves, CancellationToken cancel)
     {
         var overwrite = call.Parsed.GetValue(Overwrite);
         try
@@ -64,7 +76,7 @@ internal static class CopyCommands
         }
     }
 
-    private static async Task<Pair> FindPairAsync(OriginalsConnection call, string from, string to)
+    private static async Task<CopyPair> FindPairAsync(OriginalsConnection call, string from, string to)
     {
         var source = await call.Names.FindAsync(Check(from)) ?? throw new RequestRejectedException(
             $"No original has the path '{from}'. If it is a folder, end it with a slash.");
@@ -75,7 +87,7 @@ internal static class CopyCommands
         return new(source, known == source.Path ? call.Names.Normalize(path) : known);
     }
 
-    private static async Task<List<Pair>> ListPairsAsync(OriginalsConnection call, string from, string to)
+    private static async Task<List<CopyPair>> ListPairsAsync(OriginalsConnection call, string from, string to)
     {
         var (source, target) = (call.Names.Normalize(from), call.Names.Normalize(to));
         if (source == target)
@@ -97,13 +109,11 @@ internal static class CopyCommands
         var existing = (Ascii.IsValid(to) && stored.TrueForAll(each => Ascii.IsValid(each.Name))
             ? []
             : await call.Names.ListAsync(to)).ToLookup(each => call.Names.Normalize(each.Name), each => each.Original);
-        return stored.ConvertAll(each => new Pair(
+        return stored.ConvertAll(each => new CopyPair(
             each.Original,
             call.Names.Choose(existing[call.Names.Normalize(each.Name)], to + each.Name)?.Path
                 ?? call.Names.Normalize(to + each.Name)));
 
         static bool IsIn(string path, string folder) => path.StartsWith(folder, StringComparison.Ordinal);
     }
-
-    private sealed record Pair(Original From, string To);
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using Millrace.Client;
-using Millrace.Convert;
 using Millrace.Hosting;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
@@ -51,7 +50,7 @@ internal static class DeleteCommand
         var (prefix, warning) = await InspectAsync(call, given);
         if (warning is not null)
         {
-            Console.Error.WriteLine($"millrace: warning: {warning} To delete one folder, use --prefix '{prefix}/'.");
+            PrefixWarning.Print(prefix, warning);
             await DeletionGuard.ConfirmAsync(
                 call, $"Every original whose path starts with '{prefix}' will be deleted.");
         }
@@ -94,12 +93,12 @@ internal static class DeleteCommand
         try
         {
             var prefix = await FindSpellingAsync(call, given);
-            var others = prefix.EndsWith('/') ? [] : await ListOthersAsync(call, prefix);
-            return (prefix, others.Count == 0 ? null : $"The prefix also matches {Report.ListNames(others)}.");
+            var paths = call.Names.ListExactAsync(prefix, call.Cancel).Select(each => each.Path);
+            return (prefix, await PrefixWarning.FindAsync(prefix, paths, call.Cancel));
         }
         catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {
-            return (given, given.EndsWith('/') ? null : "The API key cannot list the folders that the prefix matches.");
+            return (given, given.EndsWith('/') ? null : PrefixWarning.CannotList);
         }
     }
 
@@ -114,17 +113,5 @@ internal static class DeleteCommand
         return await folders.SelectMany(folder => new[] { folder + name, folder + call.Names.Normalize(name) })
             .ToAsyncEnumerable().Where((prefix, cancel) => call.Names.ListExactAsync(prefix, cancel).AnyAsync(cancel))
             .FirstOrDefaultAsync(call.Cancel) ?? given;
-    }
-
-    // A prefix that matches only files, such as IMG_, was not meant as a folder.
-    private static async Task<List<string>> ListOthersAsync(OriginalsConnection call, string prefix)
-    {
-        var entries = await call.Names.ListExactAsync(prefix, call.Cancel)
-            .Select(each =>
-                each.Path.IndexOf('/', prefix.Length) is >= 0 and var end ? each.Path[..(end + 1)] : each.Path)
-            .Distinct().ToListAsync(call.Cancel);
-        return entries.Exists(entry => entry.EndsWith('/'))
-            ? [.. entries.Where(entry => entry != prefix + "/").OrderBy(entry => !entry.EndsWith('/'))]
-            : [];
     }
 }

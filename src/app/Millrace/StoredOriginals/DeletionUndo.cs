@@ -13,9 +13,16 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
     // The listing must also run after Ctrl+C.
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(1);
+
     private readonly DateTimeOffset _started = TimeProvider.System.GetUtcNow();
+    private readonly long _startTimestamp = TimeProvider.System.GetTimestamp();
+    private readonly HashSet<string> _earlierIds = [];
     private TrashEntry? _previous;
     private string? _obstacle;
+
+    /// <summary>The commands that must run before the trash is restored.</summary>
+    public IReadOnlyList<string> Preparation { get; set; } = [];
 
     /// <summary>Notes the newest entry of the trash. Call this before the deletion.</summary>
     public static async Task<DeletionUndo> StartAsync(OriginalsConnection call, string prefix)
@@ -23,7 +30,7 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         var undo = new DeletionUndo(call, prefix);
         try
         {
-            undo._previous = await call.Originals.Trash.ListAsync(null, call.Cancel).FirstOrDefaultAsync(call.Cancel);
+            await undo.FindPreviousAsync();
         }
         catch (MillraceException exception)
         {
@@ -63,31 +70,41 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         var deadline = TimeText.Format(entries[^1].ExpiresAt);
         var replaced = entries.Count(entry => entry.Reason == "replaced");
         var command =
-            FormatCommand(isCommon ? prefix : "", entries[^1].DeletedAt, isComplete ? entries[0].DeletedAt : null);
+            FormatCommand(isCommon ? prefix : "", GetStart(entries, deleted), isComplete ? entries[0].DeletedAt : null);
         var (note, option) = replaced > 0 ? ($", of which {replaced} were replaced", " --overwrite") : ("", "");
         return $"{loss}To restore {entries.Count} originals{note}, run this before {deadline}:\n{command}{option}";
     }
 
-    private string FormatCommand(string selected, DateTimeOffset since, DateTimeOffset? until)
+    // The period must include the entries that have been evicted already, so that the undo reports them.
+    private DateTimeOffset GetStart(List<TrashEntry> entries, long deleted)
     {
-        (string Name, string? Value)[] options =
-        [
-            (TrashOptions.Prefix.Name, selected == "" ? null : selected),
-            (TrashOptions.Since.Name, TimeText.Format(since)),
-            (TrashOptions.Until.Name, until is { } end ? TimeText.Format(end) : null), .. call.GetConnectionOptions(),
-        ];
-        var words = options.Where(each => each.Value is not null).Select(each => FormatOption(each.Name, each.Value!));
-        return "  millrace originals trash restore " + string.Join(' ', words);
+        var oldest = entries[^1].DeletedAt;
+        if (entries.Count >= deleted) return oldest;
+        var start = entries[0].DeletedAt - TimeProvider.System.GetElapsedTime(_startTimestamp);
+        if (_previous?.DeletedAt >= start) start = _previous.DeletedAt.AddMilliseconds(1);
+        return start < oldest ? start : oldest;
     }
 
-    // As a separate word, a value that starts with - or @ would be read as an option or a response file.
-    private static string FormatOption(string name, string value) =>
-        name + (value is ['-' or '@', ..] ? '=' : ' ') + Quote(value);
+    private string FormatCommand(string selected, DateTimeOffset since, DateTimeOffset? until)
+    {
+        var restore = PrintedCommand.Format(
+            call, "trash restore", (TrashOptions.Prefix.Name, selected == "" ? null : selected),
+            (TrashOptions.Since.Name, TimeText.Format(since)),
+            (TrashOptions.Until.Name, until is { } end ? TimeText.Format(end) : null));
+        return "  " + string.Join(" &&\n  ", Preparation.Append(restore));
+    }
 
-    private static string Quote(string value) =>
-        value.Length > 0 && value.All(each => char.IsAsciiLetterOrDigit(each) || each is '/' or '.' or ':' or '-')
-            ? value
-            : $"'{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    // An entry that a wrong clock has dated in the future sorts before those of this deletion.
+    private async Task FindPreviousAsync()
+    {
+        await foreach (var entry in call.Originals.Trash.ListAsync(null, call.Cancel))
+        {
+            _earlierIds.Add(entry.Id);
+            if (entry.DeletedAt > _started + ClockSkewMax) continue;
+            _previous = entry;
+            return;
+        }
+    }
 
     private async Task<List<TrashEntry>> ListAsync(Func<string, bool> isSelected)
     {
@@ -96,7 +113,7 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         {
             return await call.Originals.Trash.ListAsync(new() { Since = _previous?.DeletedAt }, timeout.Token)
                 .TakeWhile(entry => entry.Id != _previous?.Id)
-                .Where(entry => isSelected(entry.Original.Path))
+                .Where(entry => !_earlierIds.Contains(entry.Id) && isSelected(entry.Original.Path))
                 .ToListAsync(timeout.Token);
         }
         catch (Exception exception)

@@ -1,8 +1,11 @@
 using System.CommandLine;
+using System.Net;
 using Millrace.Client;
 using Millrace.Connections;
+using Millrace.Core.Originals;
 using Millrace.Hosting;
 using static Millrace.StoredOriginals.TrashOptions;
+using SkippedEntryDto = Millrace.Core.Api.SkippedEntryDto;
 
 namespace Millrace.StoredOriginals;
 
@@ -98,10 +101,40 @@ internal static class TrashRestoreCommand
         var result = await call.Patient.Trash.RestoreAllAsync(filter, overwrite, call.Cancel);
         foreach (var entry in result.Skipped)
             Console.Error.WriteLine($"{entry.Path ?? $"Entry {entry.Id}"}: {Describe(entry.Code, filter)}");
-        Console.Out.WriteLine($"Restored {result.Restored} originals, and skipped {result.Skipped.Count}.");
-        if (result is { Restored: 0, Skipped: [] })
-            Console.Error.WriteLine("Nothing is left to restore. 'millrace originals trash list' shows the entries.");
+        Console.Out.WriteLine(Summarize(result));
+        if (result is { Restored: 0, Skipped: [] }) return await ExplainNothingAsync(call, filter);
         return result.Skipped.Count == 0 ? ExitCode.Done : ExitCode.Failed;
+    }
+
+    private static string Summarize(RestoreResult result)
+    {
+        var missing = result.Skipped.Count(entry => entry.Code == SkippedEntryDto.Evicted);
+        var unrecorded = result.Skipped.Count(entry => entry.Code == SkippedEntryDto.Unrecorded);
+        var skipped = result.Skipped.Count - missing - unrecorded;
+        var summary = $"Restored {result.Restored} originals, and skipped {skipped}.";
+        if (missing > 0) summary += $" {missing} are missing, because the trash has evicted them.";
+        return unrecorded > 0 ? summary + " An unknown number of others may be missing." : summary;
+    }
+
+    // A repeated restore has nothing left to do, but an undo that comes too late has failed.
+    private static async Task<int> ExplainNothingAsync(OriginalsConnection call, TrashFilter filter)
+    {
+        if (filter.Until is { } until && until < TimeProvider.System.GetUtcNow() - await FindKeepAsync(call))
+            return ServerConnection.Reject("The entries of that time have expired. Look for the files in a backup.");
+        Console.Error.WriteLine("Nothing is left to restore. 'millrace originals trash list' shows the entries.");
+        return ExitCode.Done;
+    }
+
+    private static async Task<TimeSpan> FindKeepAsync(OriginalsConnection call)
+    {
+        try
+        {
+            return (await call.Originals.Trash.GetStatusAsync(call.Cancel)).Keep;
+        }
+        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return OriginalTrash.KeepMax;
+        }
     }
 
     private static async Task<int> PreviewAllAsync(OriginalsConnection call, TrashFilter filter, bool overwrite)
@@ -129,6 +162,8 @@ internal static class TrashRestoreCommand
         Conflict => ConflictText + (filter.Since is null ? " Also specify --since." : ""),
         "storage-limit-exceeded" => "The plan's storage limit is reached. Delete originals, or ask for a higher limit.",
         "original-corrupt" => "The file is damaged. Ask the operator to restore it from a backup.",
+        SkippedEntryDto.Evicted => "The trash was full, and evicted this version early. Look for it in a backup.",
+        SkippedEntryDto.Unrecorded => "The trash evicted more files up to this entry than it can name.",
         _ => $"The server rejected the entry with the error '{code}'.",
     };
 }
