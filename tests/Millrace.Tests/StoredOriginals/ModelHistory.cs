@@ -1,19 +1,14 @@
 using System.Globalization;
 using ImageMagick;
-using Millrace.Testing;
 
 namespace Millrace.Tests.StoredOriginals;
 
-/// <summary>
-/// Runs random commands on a <see cref="ModelWorld"/>. After each command, including a killed one, every image must be
-/// live or in the trash, and nothing outside the command's target may have changed.
-/// </summary>
-internal sealed class ModelHistory(ModelWorld world, Random random)
+/// <summary>Runs random commands on a <see cref="ModelWorld"/>, and compares each exit code with the result.</summary>
+internal sealed class ModelHistory(ModelWorld world, ModelRunner runner, Random random)
 {
     private static readonly string[] Folders = ["a/", "a/2026/", "a-archive/", "b/"];
 
     private int _images;
-    private WorldState? _backup;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -21,101 +16,119 @@ internal sealed class ModelHistory(ModelWorld world, Random random)
     {
         ChangePhotos();
         var prefix = Pick([.. Folders, ""]);
-        var (_, after, isDone) = await RunAsync(
+        var step = await runner.RunAsync(
             ["originals", "import", world.Disk["photos"], "--prefix", prefix, "--delete"], IsIn(prefix));
-        foreach (var (file, hash) in after.Files.Where(each => isDone && IsIn("photos/")(each.Key)))
-        {
-            if (Path.HasExtension(file)) Assert.Equal(hash, after.Live[prefix + file["photos/".Length..]]);
-        }
+        var files = step.After.Files.Where(each => IsIn("photos/")(each.Key) && Path.HasExtension(each.Key))
+            .ToDictionary(each => prefix + each.Key["photos/".Length..], each => each.Value);
+        Assert.All(files, file => Assert.Equal(file.Value, step.After.Live[file.Key]));
+
+        // A dangling link can hide files that were to be uploaded.
+        var isComplete = step.After.Live.Keys.Where(IsIn(prefix)).All(files.ContainsKey);
+        if (step.IsDone) Assert.True(isComplete);
+        else Assert.True(!isComplete || step.After.Files.ContainsKey("photos/gone"));
     }
 
     public async Task ExportAsync()
     {
         var prefix = await PickFolderAsync();
         Write($"outside/{_images}.png");
-        Write($"export/stale/{_images}.png");
+        var stale = $"export/stale/old{_images}.png";
+        Write(stale);
         Link(Pick(["export/x", "export/y"]), Pick(["stale", "."]));
         // An export writes through links, so those that leave its directory have names that no original uses.
         Link(Pick(["export/latest", "export/elsewhere"]), Pick(["../outside", "../photos"]));
-        var (_, after, isDone) = await RunAsync(
+        var step = await runner.RunAsync(
             ["originals", "export", world.Disk["export"], "--prefix", prefix, "--delete"], _ => false, IsIn("export/"));
-        foreach (var (path, hash) in after.Live.Where(each => isDone && IsIn(prefix)(each.Key)))
-        {
-            var file = world.Disk["export/" + path[prefix.Length..]];
-            Assert.Equal(hash, ModelWorld.Hash(await File.ReadAllBytesAsync(file, Cancel)));
-        }
+        var originals = step.After.Live.Where(each => IsIn(prefix)(each.Key)).ToList();
+        var isComplete = originals.Count > 0 && !step.After.Files.ContainsKey(stale) && originals.TrueForAll(each =>
+            world.Disk["export/" + each.Key[prefix.Length..]] is var file && File.Exists(file)
+            && ModelWorld.Hash(File.ReadAllBytes(file)) == each.Value);
+        Assert.Equal(isComplete, step.IsDone);
     }
 
     public async Task RenameAsync()
     {
         var from = await PickFolderAsync();
         var to = Pick([.. Folders.Except([from]), from + "new/"]);
-        var (before, after, isDone) = await RunAsync(
-            ["originals", "rename", from, to], path => IsIn(from)(path) || IsIn(to)(path));
-        Assert.Equal(before.Trash, after.Trash);
-        var expected = before.Live.ToDictionary(each => isDone ? Rename(each.Key) : each.Key, each => each.Value);
-        Assert.Equal(expected.Values.Order(), after.Live.Values.Order());
-        if (isDone) Assert.Equal(expected, after.Live);
+        var step = await runner.RunAsync(["originals", "rename", from, to], path => IsIn(from)(path) || IsIn(to)(path));
+        Assert.Equal(step.Before.Trash, step.After.Trash);
+        Assert.Equal(step.Before.Live.Values.Order(), step.After.Live.Values.Order());
+        var remains = step.After.Live.Keys.Any(path => Rename(path) != path);
+        if (!step.WasKilled) Assert.Equal(step.Before.Live.Keys.Any(IsIn(from)) && !remains, step.IsDone);
+        if (step.IsDone)
+            Assert.Equal(step.Before.Live.ToDictionary(each => Rename(each.Key), each => each.Value), step.After.Live);
 
         string Rename(string path) =>
             IsIn(from)(path) && !(IsIn(from)(to) && IsIn(to)(path)) ? to + path[from.Length..] : path;
     }
 
+    public async Task OverwriteAsync()
+    {
+        var before = await world.ObserveAsync();
+        string[] paths = [.. before.Live.DistinctBy(each => each.Value).Select(each => each.Key)];
+        if (paths.Length < 2) return;
+        random.Shuffle(paths);
+        var rename = await runner.ExecuteAsync("originals", "rename", paths[0], paths[1], "--overwrite");
+        Assert.Equal((0, before.Live[paths[0]]), (rename.ExitCode, (await world.ObserveAsync()).Live[paths[1]]));
+        Assert.Equal(0, (await runner.UndoAsync(rename)).ExitCode);
+        Assert.Equal(before.Live, (await world.ObserveAsync()).Live);
+    }
+
     public async Task DeleteAsync()
     {
         var prefix = await PickFolderAsync();
-        var (before, after, _) = await RunAsync(["originals", "delete", "--prefix", prefix], IsIn(prefix));
+        var (before, after, result, _) =
+            await runner.RunAsync(["originals", "delete", "--prefix", prefix], IsIn(prefix));
+        Assert.Equal(0, result.ExitCode);
         Assert.DoesNotContain(after.Live.Keys, path => IsIn(prefix)(path));
         var added = after.Trash.Except(before.Trash).ToList();
         if (added.Count == 0 || random.Next(2) == 0) return;
         var since = added.Min(entry => entry.DeletedAt).ToString("O", CultureInfo.InvariantCulture);
-        var (_, undone, _) = await RunAsync(
+        var undo = await runner.RunAsync(
             ["originals", "trash", "restore", "--prefix", prefix, "--since", since], IsIn(prefix));
-        Assert.Equal(before.Live, undone.Live);
+        Assert.Equal(before.Live, undo.After.Live);
+        Assert.True(undo.IsDone);
+    }
+
+    /// <summary>Undoes a deletion on a disk that is low, or that becomes low through the restore's copies.</summary>
+    public async Task UndoOnLowDiskAsync()
+    {
+        if (await DeleteFolderAsync() is not var (before, deletion)) return;
+        world.ServerDisk.Fill(ModelDisk.LowBytes + (random.Next(2) == 0 ? 50_000 : -30_000_000));
+        var undo = await runner.UndoAsync(deletion);
+        world.ServerDisk.Free();
+        var after = await world.ObserveAsync();
+        Assert.Equal(before.Live, after.Live);
+        Assert.Equal(before.Trash, after.Trash);
+        Assert.Equal(0, undo.ExitCode);
+    }
+
+    /// <summary>Undoes a deletion after the disk was low during an upload. Only the trash may lose images.</summary>
+    public async Task UndoAfterFullDiskAsync()
+    {
+        if (await DeleteFolderAsync() is not var (before, deletion)) return;
+        using var image = new MemoryStream(CreateImage());
+        world.ServerDisk.Fill(ModelDisk.LowBytes - 30_000_000);
+        var upload = await world.Originals.UploadAsync($"visitor/{_images}.png", image, cancellationToken: Cancel);
+        world.ServerDisk.Free();
+        var undo = await runner.UndoAsync(deletion);
+        var live = (await world.ObserveAsync()).Live;
+        Assert.True(live.Remove(upload.Path));
+        Assert.Empty(live.Except(before.Live));
+        var missing = before.Live.Keys.Except(live.Keys).ToList();
+        Assert.Equal(world.HasBucket, missing.Count == 0);
+        Assert.Equal(missing.Count == 0 ? 0 : 1, undo.ExitCode);
+        Assert.Equal(missing, undo.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => line.Split(": ")[0]).Order(StringComparer.Ordinal));
     }
 
     public async Task EmptyTrashAsync()
     {
         var (prefix, before) = (Pick(Folders), await world.ObserveAsync());
-        await ExecuteAsync(["originals", "trash", "empty", "--prefix", prefix]);
+        Assert.Equal(0, (await runner.ExecuteAsync("originals", "trash", "empty", "--prefix", prefix)).ExitCode);
         var after = await world.ObserveAsync();
         Assert.Equal(before.Live, after.Live);
         Assert.Equal(before.Trash.Where(entry => !IsIn(prefix)(entry.Original.Path)), after.Trash);
-    }
-
-    // The backup of a single server does not cover a bucket.
-    public async Task BackUpAsync()
-    {
-        if (world.HasBucket) return;
-        string[] command = ["backup", world.Disk["backup"]];
-        if (random.Next(2) == 0) await KillAsync(command, () => Task.FromResult(DescribeDirectory("backup")));
-        Assert.True(await ExecuteAsync(command));
-        _backup = await world.ObserveAsync();
-    }
-
-    public async Task RestoreAsync()
-    {
-        if (world.HasBucket || _backup is null) return;
-        await world.KillServerAsync();
-        Directory.Delete(world.Disk["data"], recursive: true);
-        string[] command = ["restore", world.Disk["backup"]];
-        var isKilled = random.Next(2) == 0
-            && await KillAsync(command, () => Task.FromResult(DescribeDirectory("data")));
-
-        // The kill can come after the last step, and a restore into a complete directory is refused.
-        Assert.True(await ExecuteAsync(command) || isKilled);
-        await world.RestartAsync();
-        AssertSameOriginals(_backup, await world.ObserveAsync());
-    }
-
-    public async Task MigrateAsync()
-    {
-        await world.Originals.Trash.SetKeepAsync(TimeSpan.FromDays(20), Cancel);
-        var before = await world.ObserveAsync();
-        await world.AddBucketAsync();
-        await KillAsync(["originals", "migrate"], DescribeAsync);
-        Assert.True(await ExecuteAsync(["originals", "migrate"]));
-        AssertSameOriginals(before, await world.ObserveAsync());
     }
 
     /// <summary>Restores every entry of the trash, and compares every file with its hash.</summary>
@@ -133,68 +146,14 @@ internal sealed class ModelHistory(ModelWorld world, Random random)
 
     private static Func<string, bool> IsIn(string folder) => path => path.StartsWith(folder, StringComparison.Ordinal);
 
-    private static void AssertSameOriginals(WorldState expected, WorldState actual)
+    // Returns null if the folder was empty.
+    private async Task<(WorldState Before, ModelResult Result)?> DeleteFolderAsync()
     {
-        Assert.Equal(expected.Live, actual.Live);
-        Assert.Equal(expected.Trash, actual.Trash);
+        var (prefix, before) = (await PickFolderAsync(), await world.ObserveAsync());
+        var result = await runner.ExecuteAsync("originals", "delete", "--prefix", prefix);
+        Assert.Equal(0, result.ExitCode);
+        return before.Live.Keys.Any(IsIn(prefix)) ? (before, result) : null;
     }
-
-    // A third of the commands are first killed after their first effect, some of them together with the server.
-    private async Task<(WorldState Before, WorldState After, bool IsDone)> RunAsync(
-        string[] command, Func<string, bool> isTargetPath, Func<string, bool>? isTargetFile = null)
-    {
-        var before = await world.ObserveAsync();
-        if (random.Next(3) == 0)
-        {
-            await KillAsync(command, DescribeAsync, killsServer: random.Next(3) == 0);
-            await CheckAsync();
-        }
-        var isDone = await ExecuteAsync(command);
-        return (before, await CheckAsync(), isDone);
-
-        async Task<WorldState> CheckAsync()
-        {
-            var after = await world.ObserveAsync();
-            Assert.Subset(after.Images, before.Images);
-            Assert.Equal(
-                before.Live.Where(each => !isTargetPath(each.Key)), after.Live.Where(each => !isTargetPath(each.Key)));
-            Assert.Equal(
-                before.Files.Where(each => isTargetFile?.Invoke(each.Key) != true),
-                after.Files.Where(each => isTargetFile?.Invoke(each.Key) != true));
-            return after;
-        }
-    }
-
-    private async Task<bool> ExecuteAsync(string[] command)
-    {
-        await using var process = world.Start(command);
-        var exitCode = await process.WaitForExitAsync(TimeSpan.FromMinutes(5));
-        Log($"{string.Join(' ', command)}: {exitCode}\n{process.Errors}");
-        Assert.InRange(exitCode, 0, 2);
-        return exitCode == 0;
-    }
-
-    // Returns false if the command ended before it had an effect.
-    private async Task<bool> KillAsync(string[] command, Func<Task<string>> describe, bool killsServer = false)
-    {
-        var (before, hasEffect) = (await describe(), false);
-        Log($"{string.Join(' ', command)}: killed{(killsServer ? " with the server" : "")}");
-        await using (var process = world.Start(command))
-        {
-            await Wait.UntilAsync(
-                async () => (hasEffect = await describe() != before) || process.HasExited, "the command has an effect");
-            if (killsServer) await world.KillServerAsync();
-        }
-        if (killsServer) await world.RestartAsync();
-        return hasEffect;
-    }
-
-    private async Task<string> DescribeAsync() =>
-        string.Join(' ', await world.Originals.ListAsync("", Cancel).ToListAsync(Cancel)) + DescribeDirectory("export");
-
-    private string DescribeDirectory(string name) => $"{Directory.GetLastWriteTimeUtc(world.Disk[name]).Ticks}";
-
-    private static void Log(string line) => TestContext.Current.TestOutputHelper!.WriteLine(line);
 
     private void ChangePhotos()
     {
@@ -211,13 +170,15 @@ internal sealed class ModelHistory(ModelWorld world, Random random)
         }
     }
 
+    private void Write(string file) => world.Disk.Write(file, CreateImage());
+
     // Some images are too large for a row of the store's database.
-    private void Write(string file)
+    private byte[] CreateImage()
     {
         using var image = new MagickImage(MagickColors.Teal, 8, 8);
-        world.Disk.Write(file, [
+        return [
             .. image.ToByteArray(MagickFormat.Png), .. new byte[random.Next(2) * 70_000],
-            .. BitConverter.GetBytes(_images++)]);
+            .. BitConverter.GetBytes(_images++)];
     }
 
     private void Link(string link, string target)

@@ -2,8 +2,12 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Amazon.Runtime;
 using Amazon.S3;
+using Microsoft.Extensions.Options;
 using Millrace.Client;
+using Millrace.Core.Originals;
 using Millrace.Engines.Swift;
+using Millrace.Storage.Files;
+using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.StoredOriginals;
@@ -15,13 +19,16 @@ internal sealed record WorldState(
     public HashSet<string> Images => [.. Live.Values, .. Trash.Select(entry => entry.Original.Sha256)];
 }
 
-/// <summary>A server, its backup, a bucket, and the local directories that commands read and write.</summary>
+/// <summary>A server on a small disk, its backup, a bucket, and the directories that commands use.</summary>
 internal sealed class ModelWorld : IAsyncDisposable
 {
-    private static readonly (string, string)[] Credentials =
+    private const string Tenant = "open";
+
+    private static readonly (string, string)[] Variables =
     [
         ("AWS_ACCESS_KEY_ID", SwiftCluster.AccessKey), ("AWS_SECRET_ACCESS_KEY", SwiftCluster.SecretKey),
         ("AWS_EC2_METADATA_DISABLED", "true"),
+        ("PATH", $"{Path.GetDirectoryName(TestFiles.Executable)}:{Environment.GetEnvironmentVariable("PATH")}"),
     ];
 
     private MillraceProcess? _server;
@@ -29,6 +36,9 @@ internal sealed class ModelWorld : IAsyncDisposable
     private SwiftCluster? _swift;
 
     public TemporaryDirectory Disk { get; } = new();
+
+    /// <summary>The disk that contains the data directory.</summary>
+    public ModelDisk ServerDisk { get; private set; } = null!;
 
     public OriginalsClient Originals { get; private set; } = null!;
 
@@ -42,8 +52,11 @@ internal sealed class ModelWorld : IAsyncDisposable
     public async Task RestartAsync()
     {
         await KillServerAsync();
-        _server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", Disk["data"], "--open", "--kernels", "1"], Credentials);
+        ServerDisk ??= await ModelDisk.MountAsync(Disk["small"]);
+        string[] serve = ["serve", "--urls", "http://127.0.0.1:0", "--open", "--kernels", "1"];
+
+        // A sweep would evict the trash at a random moment while the disk is low.
+        _server = Start(serve, ("Edge__Originals__SweepInterval", "1.00:00:00"));
         _http = await ServiceProcess.ConnectAsync(_server);
         Originals = new MillraceClient(new() { BaseUrl = _http.BaseAddress }, _http).Originals;
     }
@@ -63,14 +76,33 @@ internal sealed class ModelWorld : IAsyncDisposable
             new AmazonS3Config { ServiceURL = _swift.Endpoint.AbsoluteUri, ForcePathStyle = true });
         await s3.PutBucketAsync("originals", Cancel);
         var bucket = new { Bucket = "originals", _swift.Endpoint, AllowRacingCreates = true };
-        Disk.Write("data/millrace.json", JsonSerializer.SerializeToUtf8Bytes(
-            new { Storage = new { Originals = new { Region = "local", S3 = bucket } } }));
+        var settings = new { Storage = new { Originals = new { Region = "local", S3 = bucket } } };
+        await File.WriteAllTextAsync(ServerDisk["data/millrace.json"], JsonSerializer.Serialize(settings), Cancel);
         await RestartAsync();
     }
 
     /// <summary>Starts a command on the data directory.</summary>
-    public MillraceProcess Start(string[] arguments) =>
-        MillraceProcess.Start([.. arguments, "--data", Disk["data"]], Credentials);
+    public MillraceProcess Start(string[] arguments, params (string, string)[] variables) => ServerDisk.Start(
+        [TestFiles.Executable, .. arguments, "--data", Disk["small/data"]], [.. Variables, .. variables]);
+
+    public MillraceProcess StartShell(string script) => ServerDisk.Start(["/bin/sh", "-c", script], Variables);
+
+    /// <summary>Restores the backup elsewhere, and returns the hashes of the files that can be read from it.</summary>
+    public async Task<HashSet<string>> ReadBackupAsync()
+    {
+        using var data = new TemporaryDirectory();
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(["restore", Disk["backup"], "--data", data["data"]]);
+        Assert.True(exitCode == 0, errors);
+        var (time, options) = (TimeProvider.System, new FileObjectStoreOptions { Folder = data["data/objects"] });
+        using var store =
+            new FileObjectStore(Options.Create(options), time, () => Guid.CreateVersion7(time.GetUtcNow()));
+        var library = new OriginalLibrary(store, time);
+        var trashed = library.Trash.ListAllAsync(Tenant, Cancel).Select(entry => entry.Original);
+        HashSet<string> hashes = [];
+        await foreach (var original in library.ListAllAsync(Tenant, Cancel).Concat(trashed))
+            hashes.Add(Hash(await library.ReadAsync(Tenant, original, Cancel)));
+        return hashes;
+    }
 
     public async Task<WorldState> ObserveAsync()
     {
@@ -89,6 +121,7 @@ internal sealed class ModelWorld : IAsyncDisposable
     {
         await KillServerAsync();
         if (_swift is not null) await _swift.DisposeAsync();
+        if (ServerDisk is not null) await ServerDisk.DisposeAsync();
         Disk.Dispose();
     }
 

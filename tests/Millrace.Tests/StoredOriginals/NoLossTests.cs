@@ -1,10 +1,10 @@
 namespace Millrace.Tests.StoredOriginals;
 
-/// <summary>Checks seeded histories of commands against the rules in <see cref="ModelHistory"/>.</summary>
+/// <summary>Checks seeded histories of commands against the rules in <see cref="ModelRunner"/>.</summary>
 public sealed class NoLossTests
 {
     [Fact]
-    public Task RandomCommands_LoseNoImageAndChangeOnlyTheirTarget() => RunAsync(seed: 1, rounds: 3);
+    public Task RandomCommands_LoseNoImageAndChangeOnlyTheirTarget() => RunAsync(seed: 1, rounds: 2);
 
     [Theory]
     [Trait("Length", "long")]
@@ -18,16 +18,24 @@ public sealed class NoLossTests
         await using var world = new ModelWorld();
         await world.RestartAsync();
         var random = new Random(seed);
-        var history = new ModelHistory(world, random);
+        var runner = new ModelRunner(world, random);
+        var history = new ModelHistory(world, runner, random);
+        var stores = new ModelStores(world, runner, random);
         Func<Task>[] steps =
         [
             history.ImportAsync, history.ImportAsync, history.ImportAsync, history.ExportAsync, history.RenameAsync,
-            history.DeleteAsync, history.EmptyTrashAsync, history.BackUpAsync, history.RestoreAsync,
+            history.OverwriteAsync, history.DeleteAsync, history.UndoOnLowDiskAsync, history.UndoAfterFullDiskAsync,
+            history.EmptyTrashAsync, stores.BackUpAsync, stores.RestoreAsync,
         ];
         await history.ImportAsync();
         for (var round = 1; round <= rounds; round++)
         {
-            if (round == rounds) await history.MigrateAsync();
+            if (round == rounds)
+            {
+                // The backup must have images that the migration could take from it.
+                await history.ImportAsync();
+                await stores.MigrateAsync();
+            }
             random.Shuffle(steps);
             foreach (var step in steps) await step();
         }
