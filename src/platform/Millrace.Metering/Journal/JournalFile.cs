@@ -19,8 +19,8 @@ internal sealed unsafe class JournalFile : IDisposable
     public const int HeaderBytes = 28;
 
     /// <summary>
-    /// The page size. A page that is being flushed is not written to again, because the write would block on the disk.
-    /// Writing continues on the next page, leaving zeros in between.
+    /// The page size of the file format, which is the same on every machine. After a flush, writing continues on the
+    /// next page, leaving zeros in between, because a write to a memory page that is being flushed can block.
     /// </summary>
     public const int PageBytes = 4096;
 
@@ -137,12 +137,12 @@ internal sealed unsafe class JournalFile : IDisposable
     public void Flush(int through)
     {
         if (through <= _flushed) return;
-        var first = _flushed / PageBytes * PageBytes;
         try
         {
             // The operating system marks pages as clean even if their flush failed, so make them dirty again.
-            if (_isDirtyAgain) Touch(first, through);
-            Disk.FlushMemory(_bytes + first, through - first);
+            if (_isDirtyAgain) Touch(_flushed / PageBytes * PageBytes, through);
+            // Only the start of the mapping is aligned for every size of memory page. Clean pages are not written.
+            Disk.FlushMemory(_bytes, through);
         }
         catch (IOException)
         {
