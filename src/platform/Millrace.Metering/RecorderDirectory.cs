@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Millrace.Core.Directories;
 using Millrace.Metering.Journal;
 
 namespace Millrace.Metering;
@@ -19,6 +20,7 @@ internal sealed class RecorderDirectory : IDisposable
     public static RecorderDirectory Open(string folder, string recorder)
     {
         var path = Path.GetFullPath(Path.Combine(folder, recorder));
+        WriteAccess.Require("Metering:Folder", Directory.Exists(path) ? path : folder);
         var lockPath = Path.Combine(path, LockName);
         try
         {

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Millrace.Core.Directories;
 
 namespace Millrace.Billing;
 
@@ -26,6 +27,7 @@ internal sealed class RunDirectory : IDisposable
     /// <exception cref="IOException">The directory cannot be created.</exception>
     public static RunDirectory Acquire(BillingOptions options)
     {
+        WriteAccess.Require("Billing:WorkFolder", options.WorkFolder!);
         var root = Directory.CreateDirectory(options.WorkFolder!).FullName;
         foreach (var existing in Directory.EnumerateDirectories(root, Prefix + "*"))
         {

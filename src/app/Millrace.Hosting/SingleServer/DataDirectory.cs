@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Millrace.Core.Directories;
 using Millrace.Hosting.Secrets;
 
 namespace Millrace.Hosting.SingleServer;
@@ -61,6 +62,7 @@ internal sealed class DataDirectory : IDisposable
     /// </exception>
     public static DataDirectory Open(DirectoryInfo folder)
     {
+        WriteAccess.Require("--data", folder.FullName);
         UnfinishedRestore.Reject(folder.FullName);
         var opened = AcquireLock(folder);
         try
@@ -204,6 +206,9 @@ internal sealed class DataDirectory : IDisposable
         }
     }
 
-    private static IOException CreateUnwritableException(DirectoryInfo folder, Exception exception) =>
-        new($"--data: '{folder.FullName}' is not writable: {exception.Message}", exception);
+    private static IOException CreateUnwritableException(DirectoryInfo folder, Exception exception)
+    {
+        var remedy = exception is UnauthorizedAccessException ? " " + WriteAccess.GetOwnerRemedy(folder.FullName) : "";
+        return new($"--data: '{folder.FullName}' is not writable: {exception.Message}{remedy}", exception);
+    }
 }

@@ -25,6 +25,9 @@ internal sealed partial class TargetDirectory(string root, bool expectsLinks)
     public string Resolve(string file) =>
         Path.Join(ResolveDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!), Path.GetFileName(file));
 
+    /// <summary>Returns the absolute path of the directory itself, without links.</summary>
+    public string ResolveRoot() => ResolveDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root)));
+
     /// <summary>Keeps one item for each output file. Links can give an input and its output several names.</summary>
     /// <exception cref="InvalidDataException">Two different inputs have the same output file.</exception>
     public List<T> RemoveRepeats<T>(IEnumerable<T> items, Func<T, string> getInput, Func<T, string> getOutput)
@@ -46,7 +49,7 @@ internal sealed partial class TargetDirectory(string root, bool expectsLinks)
     public void NoteWrite(string file)
     {
         if (expectsLinks || !File.Exists(file)) return;
-        var inside = ResolveDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root))).TrimEnd('/') + "/";
+        var inside = ResolveRoot().TrimEnd('/') + "/";
         var real = Resolve(file);
         if (!real.StartsWith(inside, StringComparison.Ordinal)) _replacedOutside.Add(real);
     }

@@ -27,12 +27,6 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     // An edge or worker that has reported no usage for longer than this is assumed to be permanently stopped.
     private static readonly TimeSpan RecorderLookback = TimeSpan.FromDays(7);
 
-    private static readonly (string Name, string Setting)[] Directories =
-    [
-        ("usage", "Metering:Folder"), ("identity", "Identity:Folder"), ("billing", "Billing:WorkFolder"),
-        ("objects", "Storage:Files:Folder"), ("queue", "Queue:Sqlite:Folder"), ("ledger", "Ledger:Sqlite:Folder"),
-    ];
-
     private static readonly (string Name, string Setting)[] Clocks =
         [("store", "Storage:S3:Endpoint"), ("ledger", "Ledger:Dynamo:Endpoint")];
 
@@ -65,7 +59,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         WebApplicationBuilder builder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var settings = builder.Configuration;
-        foreach (var (name, path) in GetDirectories(settings))
+        var directories = ConfiguredDirectory.FindAll(settings);
+        foreach (var (name, path, _) in directories)
         {
             yield return await RunSingleCheckAsync(
                 $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
@@ -73,6 +68,9 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         }
         foreach (var finding in CertificateDiagnostics.CheckFiles(settings, TimeProvider.System.GetUtcNow()))
             yield return finding;
+        var units = await RunWithTimeoutAsync(
+            UnitDiagnostics.Part, token => UnitDiagnostics.RunAsync(arguments, directories, token), cancellationToken);
+        foreach (var finding in units) yield return finding;
         using var clocks = new ClockDiagnostics(TimeProvider.System);
         foreach (var (name, setting) in Clocks)
         {
@@ -180,10 +178,6 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         settings["Metering:Folder"] = Path.Combine(data, "usage");
         return settings;
     }
-
-    private static IEnumerable<(string Name, string Path)> GetDirectories(ConfigurationManager settings) =>
-        Directories.Select(folder => (folder.Name, Path: settings[folder.Setting] ?? ""))
-            .Where(folder => folder.Path.Length > 0);
 
     private static IEnumerable<(string Part, Func<CancellationToken, Task<IReadOnlyList<Finding>>> Examine)>
         GetBackendChecks(

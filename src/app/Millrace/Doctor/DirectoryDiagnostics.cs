@@ -1,4 +1,5 @@
 using System.Globalization;
+using Millrace.Core.Directories;
 
 namespace Millrace.Doctor;
 
@@ -25,6 +26,7 @@ internal static class DirectoryDiagnostics
         string name, string path, TimeProvider time, CancellationToken cancellationToken)
     {
         var part = $"disk of {name}";
+        if (WriteAccess.FindError(path) is { } error) return Finding.Error(part, error);
         try
         {
             Directory.CreateDirectory(path);
@@ -42,9 +44,7 @@ internal static class DirectoryDiagnostics
         }
         catch (UnauthorizedAccessException exception)
         {
-            var user = Environment.UserName;
-            return Finding.Error(part, $"{path} is not writable by '{user}': {exception.Message} Run as root: "
-                + $"install -d -o {user} '{path}'");
+            return Finding.Error(part, $"{exception.Message} {WriteAccess.GetOwnerRemedy(path)}");
         }
         catch (IOException exception)
         {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Directories;
 using Millrace.Core.Identity;
 using Millrace.Identity.Snapshots;
 
@@ -79,7 +80,7 @@ internal sealed partial class SnapshotFileService(
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             metrics.RecordSnapshotFileAccess("failed");
-            LogNotWritten(options.Value.Folder, exception.Message);
+            LogNotWritten(options.Value.Folder, WriteAccess.FindError(options.Value.Folder) ?? exception.Message);
         }
     }
 

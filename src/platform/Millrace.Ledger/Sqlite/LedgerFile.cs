@@ -1,4 +1,5 @@
 using Microsoft.Data.Sqlite;
+using Millrace.Core.Directories;
 using Millrace.Core.Usage;
 using Millrace.Sqlite;
 
@@ -52,6 +53,8 @@ internal sealed class LedgerFile : IDisposable
     /// </exception>
     public static LedgerFile Open(SqliteLedgerOptions options)
     {
+        if (WriteAccess.FindError(options.Folder) is { } error)
+            throw new UsageLedgerException($"Ledger:Sqlite:Folder: {error}");
         var held = LockedDatabase.Open(
             GetPath(options.Folder), Layout, options.FileBytesMax,
             (message, cause) => new UsageLedgerException(message, cause));

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Directories;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 
@@ -37,6 +38,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     public FileObjectStore(IOptions<FileObjectStoreOptions> options, TimeProvider time, Func<Guid> newId)
     {
         (_options, _time, _openedAt) = (options.Value, time, time.GetUtcNow());
+        WriteAccess.Require("Storage:Files:Folder", _options.Folder);
         ThrowIfLegacyLayout(_options.Folder);
         ThrowIfDatabaseIsLost(_options);
         _files = new ContentFiles(_options.Folder);

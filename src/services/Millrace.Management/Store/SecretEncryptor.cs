@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Directories;
 
 namespace Millrace.Management.Store;
 
@@ -93,6 +94,7 @@ internal sealed partial class SecretEncryptor : IDisposable
     // If two processes create the key concurrently, one succeeds and both read that key.
     private static void CreateKeyFile(string path)
     {
+        WriteAccess.Require("Management:Store:SealFile", Path.GetDirectoryName(Path.GetFullPath(path))!);
         var draft = $"{path}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8))}";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;

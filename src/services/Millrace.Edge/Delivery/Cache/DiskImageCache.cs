@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Directories;
 using Millrace.Edge.Delivery.Purges.State;
 
 namespace Millrace.Edge.Delivery.Cache;
@@ -207,7 +208,9 @@ internal sealed partial class DiskImageCache : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            if (_writeBackoff.RecordFailure()) LogUnwritable(_log, _options.Folder, FailureBackoff.Length, exception);
+            if (!_writeBackoff.RecordFailure()) return false;
+            var reason = WriteAccess.FindError(_options.Folder) ?? exception.Message;
+            LogUnwritable(_log, _options.Folder, FailureBackoff.Length, reason, exception);
             return false;
         }
     }
@@ -232,8 +235,10 @@ internal sealed partial class DiskImageCache : IDisposable
     private static partial void LogSlow(ILogger log, string folder, TimeSpan rest);
 
     [LoggerMessage(3104, LogLevel.Warning,
-        "Cannot write to the image cache in {Folder}. Existing entries are still served; retrying every {Rest}")]
-    private static partial void LogUnwritable(ILogger log, string folder, TimeSpan rest, Exception exception);
+        "Cannot write to the image cache in {Folder}. Existing entries are still served; retrying every {Rest}. "
+        + "{Reason}")]
+    private static partial void LogUnwritable(
+        ILogger log, string folder, TimeSpan rest, string reason, Exception exception);
 
     [LoggerMessage(3105, LogLevel.Information, "The image cache in {Folder} is writable again")]
     private static partial void LogWritable(ILogger log, string folder);
