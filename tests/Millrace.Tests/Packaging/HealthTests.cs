@@ -1,11 +1,9 @@
-using System.Net.Sockets;
 using System.Text;
-using Millrace.Testing;
 using Millrace.Tests.Serve;
 
 namespace Millrace.Tests.Packaging;
 
-/// <summary>Tests the supervisor integration: <c>millrace health</c> and systemd notifications.</summary>
+/// <summary>Tests <c>millrace health</c>.</summary>
 public sealed class HealthTests
 {
     [Fact]
@@ -33,34 +31,5 @@ public sealed class HealthTests
         var other = await MillraceProcess.RunAsync(["health", "--server", "http://127.0.0.1:1"], environment: bind);
 
         Assert.Equal((0, 1), (bound.ExitCode, other.ExitCode));
-    }
-
-    [Fact]
-    public async Task Serve_UnderSystemd_SendsReadyWatchdogAndStoppingNotifications()
-    {
-        using var data = new TemporaryDirectory();
-        var path = data["notify"];
-        using var supervisor = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        supervisor.Bind(new UnixDomainSocketEndPoint(path));
-        await using var process = MillraceProcess.Start(
-            ServiceProcess.Arguments(data), ("NOTIFY_SOCKET", path), ("WATCHDOG_USEC", "300000"));
-        process.GetKernels();
-
-        var told = new List<string>();
-        while (!told.Contains("READY=1")
-            || !told.Contains("WATCHDOG=1"))
-        {
-            told.Add(await ReceiveNotificationAsync(supervisor));
-        }
-        Signals.Send(process.Id, Signals.Terminate);
-        while (!told.Contains("STOPPING=1")) told.Add(await ReceiveNotificationAsync(supervisor));
-    }
-
-    private static async Task<string> ReceiveNotificationAsync(Socket supervisor)
-    {
-        var buffer = new byte[256];
-        var length = await supervisor.ReceiveAsync(buffer)
-            .WaitAsync(Wait.DefaultTimeout, TestContext.Current.CancellationToken);
-        return Encoding.ASCII.GetString(buffer, 0, length);
     }
 }

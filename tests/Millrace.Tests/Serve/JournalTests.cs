@@ -18,7 +18,7 @@ public sealed partial class JournalTests : IDisposable
     private const string Service = """
         exec 3<>/dev/tcp/127.0.0.1/$0
         inode=$(readlink /proc/$$/fd/3 | tr -dc 0-9)
-        JOURNAL_STREAM=8:$inode exec "$@" >&3 3>&-
+        JOURNAL_STREAM=8:$inode exec "$@" >&3 2>&3 3>&-
         """;
 
     private static readonly UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -54,6 +54,28 @@ public sealed partial class JournalTests : IDisposable
         Assert.DoesNotContain(token, said, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("text", @"\d\d:")]
+    [InlineData("json", "{")]
+    public async Task Log_UnderSystemd_HasPriorities(string format, string start)
+    {
+        var settings = _data.Write("settings.json", """{"Metering": {"Enabled": false}}"""u8.ToArray());
+
+        var said = await CaptureJournalAsync(
+            [.. ServiceProcess.Arguments(_data), "--settings", settings, "--log", format]);
+
+        Assert.Matches($"(?m)^<4>{start}.*Metering:Enabled", said);
+        Assert.Matches($"(?m)^<6>{start}", said);
+    }
+
+    [Fact]
+    public async Task StartupError_UnderSystemd_HasThePriorityOfAnError()
+    {
+        var said = await CaptureJournalAsync([.. ServiceProcess.Arguments(_data), "--settings", _data["missing"]]);
+
+        Assert.StartsWith("<3>millrace: ", said, StringComparison.Ordinal);
+    }
+
     private async Task<string> ReadSecretAsync(string said, string file, string beginning)
     {
         Assert.True(File.Exists(_data[file]), said);
@@ -64,7 +86,7 @@ public sealed partial class JournalTests : IDisposable
     }
 
     /// <summary>
-    /// Starts the service, stops it after its first line of output, and returns everything it wrote to the journal.
+    /// Starts the service, stops it when it is ready, and returns everything it wrote to the journal.
     /// </summary>
     private async Task<string> CaptureJournalAsync(params string[] arguments)
     {
@@ -73,10 +95,14 @@ public sealed partial class JournalTests : IDisposable
         await using var service = new ChildProcess("bash", ["-c", Service, port, TestFiles.Executable, .. arguments]);
         using var socket = await _journal.AcceptTcpClientAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
         using var reader = new StreamReader(socket.GetStream());
-        var first = await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
-        Signals.Send(service.Id, Signals.Terminate);
-        var rest = await reader.ReadToEndAsync(Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
+        var lines = new List<string>();
+        while (await reader.ReadLineAsync(Cancel).AsTask().WaitAsync(Wait.DefaultTimeout, Cancel) is { } line)
+        {
+            lines.Add(line);
+            if (!line.StartsWith("millrace ", StringComparison.Ordinal)) continue;
+            Signals.Send(service.Id, Signals.Terminate);
+        }
         await service.WaitForExitAsync();
-        return first + "\n" + rest;
+        return string.Join('\n', lines);
     }
 }

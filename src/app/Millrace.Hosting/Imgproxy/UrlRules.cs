@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Hosting.Logging;
 using Millrace.Imaging.Signing;
 using Millrace.Urls;
 
@@ -11,6 +12,9 @@ internal static class UrlRules
     /// <summary>The setting for the dialect that is served at the root.</summary>
     public const string DialectSetting = "Pictures:Dialect";
 
+    // The container image sets IMGPROXY_BIND to this address, so its users have nothing to remove.
+    private const string ContainerUrl = "http://0.0.0.0:8080";
+
     /// <summary>
     /// Registers the URL rules. Settings from <see cref="ImgproxyVariables"/> have the lowest precedence. Prints a
     /// warning to stderr for each unsupported variable.
@@ -18,10 +22,9 @@ internal static class UrlRules
     /// <param name="urls">The listen URLs from the command line.</param>
     public static void Add(WebApplicationBuilder builder, string urls)
     {
-        foreach (var note in ImgproxyVariables.AddTo(builder.Configuration))
-            Console.Error.WriteLine("millrace: " + note);
-        if (ImgproxyVariables.GetListenUrl() is { } bind && bind != urls)
-            Console.Error.WriteLine($"millrace: --urls {urls} overrides IMGPROXY_BIND. Remove one of the two values.");
+        foreach (var note in ImgproxyVariables.AddTo(builder.Configuration)) ConsoleLog.Print(LogLevel.Warning, note);
+        if (ImgproxyVariables.GetListenUrl() is { } bind and not ContainerUrl && bind != urls)
+            ConsoleLog.Print(LogLevel.Warning, $"--urls {urls} overrides IMGPROXY_BIND. Remove one of the two values.");
         AddServices(builder.Services);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Console;
+using Millrace.Hosting.Secrets;
 
 namespace Millrace.Hosting.Logging;
 
@@ -6,6 +7,8 @@ namespace Millrace.Hosting.Logging;
 internal static class ConsoleLog
 {
     private const string UtcMicroseconds = "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'";
+
+    private static readonly bool IsJournal = OutputLog.IsStderrJournal();
 
     /// <summary>Replaces all logging providers with the console logger.</summary>
     public static void Use(ILoggingBuilder logging, bool asJson, LogLevel least)
@@ -24,5 +27,13 @@ internal static class ConsoleLog
         else logging.AddSimpleConsole(text => (text.SingleLine, text.TimestampFormat) = (true, "HH:mm:ss.fff "));
         logging.Services.Configure<ConsoleLoggerOptions>(
             console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+        if (IsJournal) JournalFormatter.WrapAll(logging.Services);
+    }
+
+    /// <summary>Prints a message for which there is no logger yet.</summary>
+    public static void Print(LogLevel level, string message)
+    {
+        var prefix = IsJournal ? JournalFormatter.GetPrefix(level) : "";
+        Console.Error.WriteLine($"{prefix}millrace: {message}");
     }
 }

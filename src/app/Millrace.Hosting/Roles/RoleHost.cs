@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Millrace.Core.Usage;
 using Millrace.Hosting.Certificates;
 using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Logging;
 using Millrace.Hosting.Secrets;
 using Millrace.Management.Store;
 using Millrace.Worker.Kernels;
@@ -32,6 +33,8 @@ internal static partial class RoleHost
         Proxies.Add(builder);
         CertificateMetrics.Add(builder);
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return Fail([.. failures]);
+        using var supervisor = new SystemdNotifier(TimeProvider.System);
+        builder.Services.AddSingleton<DatabaseWaitObserver>(supervisor.NotifyWaiting);
         await using var app = builder.Build();
         ReadableSecrets.Warn(app.Logger, builder.Configuration.AsEnumerable());
         var given = ConfiguredSetting.Read(builder.Configuration);
@@ -44,7 +47,6 @@ internal static partial class RoleHost
         CertificateMetrics.Observe(app.Services);
         Proxies.Use(app);
         map(app);
-        using var supervisor = new SystemdNotifier(TimeProvider.System);
         app.Lifetime.ApplicationStopping.Register(supervisor.NotifyStopping);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, signal =>
         {
@@ -85,10 +87,7 @@ internal static partial class RoleHost
     /// <summary>Prints error messages to stderr and returns <see cref="ExitCode.Unusable"/>.</summary>
     public static int Fail(params string[] reasons)
     {
-        foreach (var reason in reasons)
-        {
-            Console.Error.WriteLine("millrace: " + reason);
-        }
+        foreach (var reason in reasons) ConsoleLog.Print(LogLevel.Error, reason);
         return ExitCode.Unusable;
     }
 

@@ -1,41 +1,39 @@
 namespace Millrace.Hosting.Secrets;
 
 /// <summary>
-/// Detects whether stdout goes to a persistent log that other users can read: the systemd journal or a container log.
-/// Terminals, files and pipes to other programs do not count as logs.
+/// Detects whether output goes to a persistent log that other users can read: the systemd journal or a container log.
+/// Other terminals, files and pipes do not count as logs.
 /// </summary>
 internal static class OutputLog
 {
-    private const string JournalVariable = "JOURNAL_STREAM";
-    private const int FirstProcess = 1;
+    private const string Stdout = "/proc/self/fd/1";
 
     /// <summary>Determines whether this process's stdout goes to a log.</summary>
-    public static bool CapturesStdout() => IsLog(
-        Environment.GetEnvironmentVariable(JournalVariable), GetStdoutTarget(), Environment.ProcessId,
-        Console.IsOutputRedirected);
+    public static bool CapturesStdout() => IsJournal(Stdout) || IsContainerLog();
 
-    /// <summary>Determines from the given process properties whether stdout goes to a log.</summary>
-    /// <param name="journal">The value of JOURNAL_STREAM (<c>device:inode</c>), or null if it is not set.</param>
-    /// <param name="target">
-    /// The target of stdout in /proc: <c>socket:[inode]</c>, <c>pipe:[inode]</c> or a file name.
-    /// </param>
-    /// <param name="processId">
-    /// The process ID. A container's main process has ID 1, and its stdout pipe goes to the container log.
-    /// </param>
-    /// <param name="isRedirected">Whether stdout is not a terminal.</param>
-    public static bool IsLog(string? journal, string target, int processId, bool isRedirected)
+    /// <summary>Determines whether this process's stderr goes to the systemd journal.</summary>
+    public static bool IsStderrJournal() => IsJournal("/proc/self/fd/2");
+
+    // Child processes inherit the variable (device:inode) even if their output is redirected, so compare the inode.
+    private static bool IsJournal(string descriptor) =>
+        Environment.GetEnvironmentVariable("JOURNAL_STREAM")?.Split(':') is [_, var inode]
+        && GetTarget(descriptor) == $"socket:[{inode}]";
+
+    // A container's log records the pipe or terminal of its first process. That process can be an init or a shell that
+    // shares its stdout with this one. On a host, the first process writes to /dev/null.
+    private static bool IsContainerLog()
     {
-        // Child processes inherit the variable even if their stdout is redirected, so compare the socket's inode.
-        var inode = journal?.Split(':') is [_, var found] ? found : null;
-        if (inode is not null && target == $"socket:[{inode}]") return true;
-        return processId == FirstProcess && isRedirected && target.StartsWith("pipe:", StringComparison.Ordinal);
+        var target = GetTarget(Stdout);
+        var isPipe = target.StartsWith("pipe:", StringComparison.Ordinal);
+        if (!isPipe && Console.IsOutputRedirected) return false;
+        return Environment.ProcessId == 1 || target == GetTarget("/proc/1/fd/1");
     }
 
-    private static string GetStdoutTarget()
+    private static string GetTarget(string descriptor)
     {
         try
         {
-            return File.ResolveLinkTarget("/proc/self/fd/1", returnFinalTarget: false)?.Name ?? "";
+            return new FileInfo(descriptor).LinkTarget ?? "";
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
+using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.Secrets;
 using Millrace.Storage.Files;
@@ -59,7 +60,7 @@ internal static class DataStoreCheck
             when (exception is ObjectStoreException { Fault: ObjectStoreFault.Full } or { HResult: NoSpace })
         {
             // The server must start, because its cleanup frees space.
-            Console.Error.WriteLine($"millrace: warning: '{path}' was not written because the disk is full.");
+            ConsoleLog.Print(LogLevel.Warning, $"warning: '{path}' was not written because the disk is full.");
         }
     }
 

@@ -1,12 +1,14 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Directories;
 
 namespace Millrace.Management.Store;
 
 /// <summary>Migrates the database to the current schema. Safe to run on multiple replicas concurrently.</summary>
 internal sealed partial class DatabaseMigrator(
-    DatabaseConnector database, SecretEncryptor sealing, TimeProvider time, ILogger<DatabaseMigrator> log)
+    DatabaseConnector database, SecretEncryptor sealing, TimeProvider time, ILogger<DatabaseMigrator> log,
+    DatabaseWaitObserver? observer = null)
 {
     // On SQLite, EF Core's migration lock is a row, which remains if the process is killed during a migration.
     private const string ClearMigrationLockSql = "DELETE FROM \"__EFMigrationsLock\"";
@@ -42,7 +44,9 @@ internal sealed partial class DatabaseMigrator(
             catch (Exception exception) when (DatabaseConnector.IsUnavailable(exception)
                 && time.GetElapsedTime(start) < database.Options.StartTimeout)
             {
-                LogAway(ManagementStoreException.From(exception).Message);
+                var reason = ManagementStoreException.From(exception).Message;
+                LogAway(reason);
+                observer?.Invoke(reason);
                 await Task.Delay(ReconnectDelay, time, cancellationToken);
             }
             catch (Exception exception) when (
@@ -63,7 +67,10 @@ internal sealed partial class DatabaseMigrator(
 
     private async Task MigrateFileAsync(ManagementDb db, CancellationToken cancellationToken)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(database.Options.File))!);
+        var folder = Path.GetDirectoryName(Path.GetFullPath(database.Options.File))!;
+        if (WriteAccess.FindError(folder) is { } error)
+            throw new ManagementStoreException($"Management:Store:File: {error}");
+        Directory.CreateDirectory(folder);
         await using var held = await AcquireLockAsync(database.Options.File + ".lock", cancellationToken);
         // In WAL mode, readers and the writer do not block each other. The setting persists in the file.
         await db.Database.ExecuteSqlRawAsync("PRAGMA journal_mode = WAL", cancellationToken);
@@ -172,3 +179,6 @@ internal sealed partial class DatabaseMigrator(
     [LoggerMessage(7001, LogLevel.Warning, "Waiting for the database to become available: {Reason}")]
     private partial void LogAway(string reason);
 }
+
+/// <summary>Is called whenever startup has to wait because the database server is unavailable.</summary>
+public delegate void DatabaseWaitObserver(string reason);
