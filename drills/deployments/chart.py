@@ -90,7 +90,7 @@ def check_options(helm: Helm) -> None:
         "podSecurityContext": {"runAsUser": 1000680000}, "service": {"type": "NodePort", "annotations": {"lb": "on"}},
         "region": {"worker": {
             **PLACEMENT, "storageClass": "fast", "imageTag": "next", "extraEnv": [own], "podLabels": {"tier": "batch"},
-            "securityContext": {"readOnlyRootFilesystem": False}}},
+            "securityContext": {"readOnlyRootFilesystem": False}, "startupProbe": {"failureThreshold": 450}}},
     })
     workloads = helm.get("options")
     for name, is_worker in (("options-edge", False), ("options-worker", True)):
@@ -102,6 +102,8 @@ def check_options(helm: Helm) -> None:
         require_equal([metadata["annotations"]["team"], "tier" in metadata["labels"]], ["a: b", is_worker])
         require_equal([pod["securityContext"][key] for key in ("runAsUser", "runAsNonRoot")], [1000680000, True])
         require_equal(container["securityContext"]["readOnlyRootFilesystem"], not is_worker)
+        probe = container["startupProbe"]
+        require_equal([probe["httpGet"]["path"], probe["failureThreshold"]], ["/health/live", 450 if is_worker else 60])
         require_equal(container["image"].endswith(":next"), is_worker)
         variables = [each for each in container["env"] if each["name"] in (shared["name"], own["name"])]
         require_equal(variables, [shared, own] if is_worker else [shared])

@@ -31,6 +31,8 @@ priorityClassName: ""
 # Changes to the security contexts of the pod and the container, which meet the "restricted" standard.
 podSecurityContext: {}
 securityContext: {}
+# Changes to the startup probe, which allows 120 seconds: { periodSeconds: 2, failureThreshold: 60 }.
+startupProbe: {}
 # Default: the cluster's default class. Kubernetes does not allow a change after the installation.
 storageClass: ""
 

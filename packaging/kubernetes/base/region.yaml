@@ -95,7 +95,7 @@ spec:
           envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
           securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
-          startupProbe: { httpGet: { path: /health/live, port: 9200 }, periodSeconds: 2, failureThreshold: 60 }
+          startupProbe: {"failureThreshold":60,"httpGet":{"path":"/health/live","port":9200},"periodSeconds":2}
           livenessProbe: { httpGet: { path: /health/live, port: 9200 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: "/health/ready", port: 9200 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
@@ -161,7 +161,7 @@ spec:
           envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
           securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
-          startupProbe: { httpGet: { path: /health/live, port: 9300 }, periodSeconds: 2, failureThreshold: 60 }
+          startupProbe: {"failureThreshold":60,"httpGet":{"path":"/health/live","port":9300},"periodSeconds":2}
           livenessProbe: { httpGet: { path: /health/live, port: 9300 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: "/health/ready?scope=local", port: 9300 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
@@ -226,7 +226,7 @@ spec:
           envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
           securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"1Gi"},"requests":{"cpu":"250m","memory":"512Mi"}}
-          startupProbe: { httpGet: { path: /health/live, port: 9400 }, periodSeconds: 2, failureThreshold: 60 }
+          startupProbe: {"failureThreshold":60,"httpGet":{"path":"/health/live","port":9400},"periodSeconds":2}
           livenessProbe: { httpGet: { path: /health/live, port: 9400 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: "/health/ready", port: 9400 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
@@ -316,7 +316,7 @@ spec:
           envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
           securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
-          startupProbe: { httpGet: { path: /health/live, port: 8080 }, periodSeconds: 2, failureThreshold: 60 }
+          startupProbe: {"failureThreshold":60,"httpGet":{"path":"/health/live","port":8080},"periodSeconds":2}
           livenessProbe: { httpGet: { path: /health/live, port: 8080 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: "/health/ready?scope=local", port: 8080 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
@@ -385,7 +385,7 @@ spec:
           envFrom: [{"configMapRef":{"name":"millrace-addresses"}}]
           securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
           resources: {"limits":{"memory":"8Gi"},"requests":{"cpu":"2","memory":"4Gi"}}
-          startupProbe: { httpGet: { path: /health/live, port: 9100 }, periodSeconds: 2, failureThreshold: 60 }
+          startupProbe: {"failureThreshold":60,"httpGet":{"path":"/health/live","port":9100},"periodSeconds":2}
           livenessProbe: { httpGet: { path: /health/live, port: 9100 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: "/health/ready", port: 9100 }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
@@ -407,6 +407,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources: { requests: { storage: 10Gi } }
+
 ---
 # Clients can reach only port 8080 of the edges. Only workers can reach the edges' internal port, and only edges and
 # webhook senders can reach the management API. The metrics ports are open to the cluster, but no Service exposes them.

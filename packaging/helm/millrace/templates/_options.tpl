@@ -65,6 +65,7 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+startupProbe: { httpGet: { path: /health/live, port: {{ .spec.port }} }, periodSeconds: 2, failureThreshold: 60 }
 storageClass: ""
 {{- end }}
 

@@ -111,7 +111,7 @@ spec:
           {{- end }}
           securityContext: {{ toJson $options.securityContext }}
           resources: {{ toJson .values.resources }}
-          startupProbe: { httpGet: { path: /health/live, port: {{ $spec.port }} }, periodSeconds: 2, failureThreshold: 60 }
+          startupProbe: {{ toJson $options.startupProbe }}
           livenessProbe: { httpGet: { path: /health/live, port: {{ $spec.port }} }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: "/health/ready{{ if $spec.servesClients }}?scope=local{{ end }}", port: {{ $spec.port }} }, periodSeconds: 5, timeoutSeconds: 5 }
           volumeMounts:
