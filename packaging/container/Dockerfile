@@ -1,10 +1,36 @@
-# Installs the Debian package's files on a minimal Debian. Run ./dev container, or build from the repository root:
-#   ./dev package --only deb && docker build -f packaging/container/Dockerfile -t millrace .
-# Add --target imgproxy for an image that replaces imgproxy's, and --build-arg HEIC=true or VIDEO=true (docs/install.md).
+# Builds Millrace and installs it on a minimal Debian. From the repository root:
+#   docker build -f packaging/container/Dockerfile -t millrace .
+# docs/install.md describes the build arguments and the target imgproxy.
 ARG BASE=debian:12-slim
-FROM ${BASE} AS package
+ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
+# The stage that provides the files: "source" compiles them, and "deb" unpacks the newest package in artifacts/package.
+# Buildah 1.28 ignores this default when it selects the stages, so pass the argument there.
+ARG BUILD_FROM=source
+
+FROM ${SDK} AS sdk
+
+# The SDK's image has a newer glibc than BASE, so a kernel that is linked there might not start.
+FROM ${BASE} AS source
+RUN apt-get update \
+ && apt-get install -y --no-install-recommends \
+      binutils ca-certificates curl gcc libc6-dev mkdocs mkdocs-material npm python3 python3-pymdownx xz-utils zlib1g-dev \
+ && rm -rf /var/lib/apt/lists/*
+COPY --from=sdk /usr/share/dotnet /usr/share/dotnet
+COPY . /source
+RUN cd /source \
+ && PATH="/usr/share/dotnet:$PATH" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 ./dev package --only files \
+ && mv artifacts/package-root/* /unpacked \
+ && rm -rf artifacts ~/.nuget ~/.local/share/NuGet
+
+FROM ${BASE} AS deb
 COPY artifacts/package/millrace_*.deb /package/
 RUN dpkg -x "$(ls -t /package/millrace_*_"$(dpkg --print-architecture)".deb | head -n 1)" /unpacked
+
+FROM ${BUILD_FROM} AS package
+
+FROM package AS imgproxy-package
+COPY packaging/container/imgproxy-omits /
+RUN cd /unpacked/usr/lib/millrace && rm -r $(grep -v '^#' /imgproxy-omits)
 
 FROM ${BASE} AS runtime
 # The alternatives cover Debian 12 and 13. The Liberation fonts have the metrics of Arial, Times New Roman and Courier.
@@ -35,8 +61,6 @@ RUN case "$VIDEO" in \
          && rm -rf /var/lib/apt/lists/* ;; \
       *) echo "The build argument VIDEO must be true or false, not '$VIDEO'." >&2; exit 1 ;; \
     esac
-COPY --from=package /unpacked/usr/lib/millrace /usr/lib/millrace
-COPY --from=package /unpacked/usr/share/doc/millrace /usr/share/doc/millrace
 RUN ln -s ../lib/millrace/millrace ../lib/millrace/imgproxy /usr/bin/
 USER 10001:10001
 EXPOSE 8080
@@ -44,11 +68,14 @@ EXPOSE 8080
 ENV DOTNET_EnableDiagnostics=0
 
 FROM runtime AS imgproxy
+COPY --from=imgproxy-package /unpacked/usr/lib/millrace /usr/lib/millrace
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["imgproxy", "health"]
 CMD ["imgproxy"]
 
 # The last stage is the default target.
 FROM runtime AS millrace
+COPY --from=package /unpacked/usr/lib/millrace /usr/lib/millrace
+COPY --from=package /unpacked/usr/share/doc/millrace /usr/share/doc/millrace
 # Only /data is written to, so the root file system can be read-only.
 VOLUME /data
 # The address is a variable because --urls would take precedence over the user's IMGPROXY_BIND.

@@ -1,6 +1,6 @@
-# Runs a single server: docker compose -f packaging/container/compose.yaml up
-# The first startup writes an API key to the volume. To read it:
-#   docker compose -f packaging/container/compose.yaml exec millrace cat /data/first.key
+# Runs a single server. The first startup writes an API key to the volume. From the repository root:
+#   docker compose up --wait
+#   docker compose exec millrace cat /data/first.key
 services:
   millrace:
     image: millrace
@@ -9,6 +9,8 @@ services:
     build:
       context: ../..
       dockerfile: packaging/container/Dockerfile
+      # Set BUILD_FROM=deb in the environment to use the package in artifacts/package instead of compiling.
+      args: [BUILD_FROM]
     ports: ["127.0.0.1:8080:8080"]
     volumes:
       - data:/data

@@ -121,7 +121,7 @@ services:
 
   manage:
     <<: *millrace
-    build: { context: ., dockerfile: packaging/container/Dockerfile }
+    build: { context: ., dockerfile: packaging/container/Dockerfile, args: [BUILD_FROM] }
     pull_policy: build
     depends_on: { postgres: { condition: service_healthy } }
     secrets: [feed, postgres]

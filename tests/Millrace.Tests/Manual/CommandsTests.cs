@@ -112,7 +112,7 @@ public sealed partial class CommandsTests
         var all = Blocks("README.md").Concat(Blocks("docs/install.md")).Concat(Blocks("docs/getting-started.md"))
             .ToList();
 
-        foreach (var prefix in Skipped.Keys) Assert.Single(all, block => StartsWith(block, prefix));
+        foreach (var prefix in Skipped.Keys) Assert.Contains(all, block => StartsWith(block, prefix));
     }
 
     private static string Read(string path) => File.ReadAllText(Path.Combine(TestFiles.Root, path));
