@@ -5,8 +5,11 @@ on:
 permissions: { contents: read }
 jobs:
   quick:
-    runs-on: ubuntu-24.04
+    runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix: { runner: [ubuntu-24.04, ubuntu-24.04-arm] }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
@@ -14,7 +17,7 @@ jobs:
       - run: ./dev demo && ./dev test
       - uses: actions/upload-artifact@v4
         if: failure()
-        with: { name: quick, path: artifacts/tests }
+        with: { name: 'quick-${{ matrix.runner }}', path: artifacts/tests }
   root:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
@@ -39,3 +42,21 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: failure()
         with: { name: '${{ matrix.name }}', path: 'artifacts/${{ matrix.logs }}' }
+  docker:
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix: { runner: [ubuntu-24.04, ubuntu-24.04-arm] }
+    steps:
+      - uses: actions/checkout@v4
+      - run: packaging/smoke/docker
+  systemd:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" ./dev package --only deb --quick
+      - run: sudo packaging/smoke/systemd artifacts/package/*.deb

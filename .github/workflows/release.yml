@@ -36,11 +36,13 @@ jobs:
           docker run --rm -v "$PWD:/clone:ro" ubuntu:22.04 sh -ec '
             apt-get update && apt-get install -y --no-install-recommends /clone/artifacts/package/*.deb
             millrace convert /clone/tests/corpus/p10-wine.jpg /tmp/small.webp --width 100'
+      - run: sudo packaging/smoke/systemd artifacts/package/*.deb
+      - run: BUILD_FROM=deb packaging/smoke/docker
       - run: ./dev clients
       - run: sudo ./dev docs
       - run: |
-          docker build -f packaging/container/Dockerfile -t "millrace:$GITHUB_REF_NAME" .
-          docker build -f packaging/container/Dockerfile -t "millrace-imgproxy:$GITHUB_REF_NAME" --target imgproxy .
+          docker tag millrace "millrace:$GITHUB_REF_NAME"
+          docker tag millrace-imgproxy "millrace-imgproxy:$GITHUB_REF_NAME"
           docker save -o images.tar "millrace:$GITHUB_REF_NAME" "millrace-imgproxy:$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
