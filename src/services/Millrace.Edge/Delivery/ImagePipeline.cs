@@ -25,7 +25,7 @@ internal sealed record ImageWork(ImageRequest Request, UInt128 Key, RequestIdent
 /// </summary>
 internal sealed class ImagePipeline(
     ImageCache cache, ImageSources sources, ImageProcessor processor, ResultFactory results,
-    IOptions<ImageCacheOptions> options, TimeProvider time)
+    ReadAheadGate readAhead, IOptions<ImageCacheOptions> options, TimeProvider time)
 {
     /// <summary>Returns a cached result if one can be served without waiting for any I/O, or null otherwise.</summary>
     public ImageResult? FindInMemory(ImageRequest request, UInt128 key)
@@ -47,7 +47,12 @@ internal sealed class ImagePipeline(
         var known = cached is { Decision.IsCurrent: true } ? cached.Decision.Source
             : work.Conditions.IsEmpty ? null
             : cache.Sources.Find(request.Source);
-        return await FetchAsync(new(work, lease, cached), known, abandoned);
+        var attempt = new Attempt(work, lease, cached);
+
+        // A request that may need no conversion does not wait behind those that do.
+        return cached is not null || known is not null || request.Url.IsRaw
+            ? await FetchAsync(attempt, known, abandoned)
+            : await readAhead.RunAsync(request.Source, () => FetchAsync(attempt, known, abandoned), abandoned);
     }
 
     private async Task<ImageResult> FetchAsync(Attempt attempt, KnownSource? known, CancellationToken abandoned)

@@ -43,6 +43,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<WatermarkResolver>();
         services.AddSingleton<SingleFlight>();
         services.AddSingleton<ImagePipeline>();
+        services.AddSingleton<ReadAheadGate>();
         services.AddSingleton<AdmissionQueue>();
         services.AddSingleton<ImageProcessor>();
         services.AddSingleton<ResultFactory>();
