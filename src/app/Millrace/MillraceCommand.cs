@@ -10,6 +10,7 @@ using Millrace.Doctor;
 using Millrace.Health;
 using Millrace.Help;
 using Millrace.Hosting;
+using Millrace.Hosting.Configuration;
 using Millrace.Imgproxy;
 using Millrace.Init;
 using Millrace.Jobs;
@@ -31,7 +32,7 @@ namespace Millrace;
 internal static class MillraceCommand
 {
     /// <summary>Parses a command line.</summary>
-    public static ParseResult Parse(IReadOnlyList<string> arguments) => Create().Parse(arguments switch
+    public static ParseResult Parse(IReadOnlyList<string> arguments) => CreateFor(arguments).Parse(arguments switch
     {
         [ConvertCommand.Name, ..] => ConvertFlags.AddValues(arguments),
 
@@ -43,12 +44,7 @@ internal static class MillraceCommand
         _ => arguments,
     });
 
-    public static RootCommand Create()
-    {
-        var root = new RootCommand("Millrace resizes and converts images, as a service or on the command line.");
-        foreach (var command in CreateGroups().SelectMany(group => group.Commands)) root.Add(command);
-        return root;
-    }
+    public static RootCommand Create() => CreateRoot(CreateGroups().SelectMany(group => group.Commands));
 
     /// <summary>Lists the commands if none was given. Returns the exit code, or null for any other arguments.</summary>
     public static int? TryWriteOverview(ParseResult parsed)
@@ -61,6 +57,21 @@ internal static class MillraceCommand
         CommandGroup.WriteHelp(root, CreateGroups(), output);
         CommandExamples.Write(root, output);
         return isRequested ? 0 : ExitCode.Unusable;
+    }
+
+    // Building all commands would take a tenth of a single server's startup time.
+    private static RootCommand CreateFor(IReadOnlyList<string> arguments)
+    {
+        if (arguments is not [("serve" or "imgproxy") and var name, ..]) return Create();
+        Settings.PreloadCatalog();
+        return CreateRoot([name == "serve" ? ServeCommand.Create() : ImgproxyCommand.Create()]);
+    }
+
+    private static RootCommand CreateRoot(IEnumerable<Command> commands)
+    {
+        var root = new RootCommand("Millrace resizes and converts images, as a service or on the command line.");
+        foreach (var command in commands) root.Add(command);
+        return root;
     }
 
     private static IReadOnlyList<CommandGroup> CreateGroups() =>
