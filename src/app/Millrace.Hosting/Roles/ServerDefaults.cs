@@ -11,6 +11,7 @@ internal static class ServerDefaults
     {
         ThreadReserve.Apply();
         DroppingErrorWriter.Install();
+        builder.Services.AddHostedService(_ => new IdleMemoryRelease(TimeProvider.System));
         ListenerFactory.AddTo(builder.Services, isOpen);
         if (builder.Configuration[WebHostDefaults.PreferHostingUrlsKey] != "true") return;
 

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
+using Millrace.Core.Buffers;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.KernelProtocol;
@@ -46,7 +46,7 @@ internal static class ResultReader
         Stream body, KernelReplyHeader header, ConversionTiming timing, CancellationToken cancellationToken)
     {
         if (header.TextBytes > 0) return null;
-        var buffer = ArrayPool<byte>.Shared.Rent(header.ImageBytes);
+        var buffer = ImageBuffers.Rent(header.ImageBytes);
         var bytes = buffer.AsMemory(0, header.ImageBytes);
         var isWhole = false;
         try
@@ -55,12 +55,12 @@ internal static class ResultReader
         }
         finally
         {
-            if (!isWhole) ArrayPool<byte>.Shared.Return(buffer);
+            if (!isWhole) ImageBuffers.Return(buffer);
         }
         return isWhole
             ? ConversionOutcome.From(
                 new ConvertedImage(bytes, header.Format, header.Width, header.Height, header.Frames, header.Source!,
-                    () => ArrayPool<byte>.Shared.Return(buffer))
+                    () => ImageBuffers.Return(buffer))
                 { IsDamaged = header.IsDamaged, Warnings = header.Warnings },
                 timing)
             : null;

@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Security.Cryptography;
+using Millrace.Core.Buffers;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 
@@ -16,11 +16,9 @@ internal sealed class HashedBuffer : IDisposable
     public const int InitialBytes = 64 * 1024;
 
     /// <summary>
-    /// The size of the largest pooled array. The shared pool rounds sizes up to a power of two and retains arrays for
-    /// every core, which wastes too much memory for larger arrays. This is also the maximum initial size, because a
-    /// client can declare a large Content-Length without sending any data.
+    /// The maximum initial size, because a client can declare a large Content-Length without sending any data.
     /// </summary>
-    private const int PooledBytesMax = 1024 * 1024;
+    private const int PooledBytesMax = ImageBuffers.PooledBytesMax;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly long _bytesMax;
@@ -40,7 +38,7 @@ internal sealed class HashedBuffer : IDisposable
         _bytesExpectedMax = Math.Min(bytesMax, bytesExpected ?? bytesMax);
         // Allocate one extra byte, so that the final read can detect the end of the stream without growing the array.
         var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? InitialBytes : PooledBytesMax);
-        _array = ArrayPool<byte>.Shared.Rent((int)Math.Max(first, 1));
+        _array = ImageBuffers.Rent((int)Math.Max(first, 1));
     }
 
     /// <summary>The data read so far. Valid until the buffer is disposed.</summary>
@@ -95,7 +93,7 @@ internal sealed class HashedBuffer : IDisposable
     public void Dispose()
     {
         _hash.Dispose();
-        if (!_isAbandoned) ReturnToPool();
+        if (!_isAbandoned) ImageBuffers.Return(_array);
         _array = [];
     }
 
@@ -118,16 +116,9 @@ internal sealed class HashedBuffer : IDisposable
 
     private void Resize(int size)
     {
-        var resized = size <= PooledBytesMax
-            ? ArrayPool<byte>.Shared.Rent(size)
-            : GC.AllocateUninitializedArray<byte>(size);
+        var resized = ImageBuffers.Rent(size);
         Bytes.Span.CopyTo(resized);
-        ReturnToPool();
+        ImageBuffers.Return(_array);
         _array = resized;
-    }
-
-    private void ReturnToPool()
-    {
-        if (_array.Length is > 0 and <= PooledBytesMax) ArrayPool<byte>.Shared.Return(_array);
     }
 }

@@ -1,0 +1,35 @@
+using System.Buffers;
+
+namespace Millrace.Core.Buffers;
+
+/// <summary>
+/// The process's pool of arrays for source images and results. Unlike .NET's shared pool, it never retains a large
+/// array, its size follows the available memory, and it can be emptied. Thread-safe.
+/// </summary>
+public static class ImageBuffers
+{
+    /// <summary>The size of the largest pooled array. Smaller sizes are rounded up to a power of two.</summary>
+    public const int PooledBytesMax = 1024 * 1024;
+
+    private const int ArraysPerProcessorMax = 32;
+
+    // The arrays of all sizes add up to twice the largest, so a full pool has at most a sixteenth of the memory.
+    private static readonly int ArraysPerSize = (int)Math.Clamp(
+        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (32 * PooledBytesMax),
+        1, ArraysPerProcessorMax * Environment.ProcessorCount);
+
+    private static volatile ArrayPool<byte> _pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
+
+    /// <summary>Returns an array with at least the given length and undefined content.</summary>
+    public static byte[] Rent(int length) =>
+        length <= PooledBytesMax ? _pool.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+
+    /// <summary>Takes back an array from <see cref="Rent"/>. The caller must not use the array afterward.</summary>
+    public static void Return(byte[] array)
+    {
+        if (array.Length <= PooledBytesMax) _pool.Return(array);
+    }
+
+    /// <summary>Leaves the free arrays to the garbage collector. Rented arrays can still be returned.</summary>
+    public static void Clear() => _pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
+}
