@@ -151,9 +151,9 @@ def helm_single(runtime: Runtime) -> Iterator[str]:
     yield from use_service(Tenant(api, api))
     Tenant(api, api).require_secure_upload_url()
     api.send("GET", "/console/sign-in")
-    yield "one requested CPU gives two kernels, a spare and a quarantine kernel"
-    kernels = re.findall(rb"^millrace_worker_kernels\b.*? (\d+)\b", scrape(runtime, pod), re.MULTILINE)
-    require(kernels == [b"4"], f"The number of kernels is {kernels}")
+    yield "one requested CPU gives capacity for two kernels and an image that is fetched in advance"
+    credit = re.findall(rb"^millrace_worker_lease_credit\b.*? (\d+)\b", scrape(runtime, pod), re.MULTILINE)
+    require(credit == [b"3"], f"The worker's lease credit is {credit}")
     yield "serve an image URL with the signing pair from a Secret"
     require_cache_hit(api, api, sign_path(SIGNING_PAIR))
     yield "nginx accepts an upload of 1.5 MB with the annotations of the Ingress, but not without them"

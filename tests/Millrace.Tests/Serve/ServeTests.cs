@@ -183,18 +183,19 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
     [Fact]
     public async Task Kernels_KilledUnderLoad_CauseNoFailedRequests()
     {
+        await using var service = await ServiceProcess.LaunchAsync(["--kernels", "3"]);
         var stop = false;
         var (sent, answers) = (0, 0);
-        var kernels = (await _service.WarmKernelsAsync()).Count;
+        var kernels = (await service.WarmKernelsAsync(kernels: 3)).Count;
         var load = Enumerable.Range(0, 8).Select(_ => LoadAsync()).ToList();
 
         for (var kills = 0; kills < 4; kills++)
         {
             var before = Volatile.Read(ref answers);
-            var killed = _service.Process.GetKernels()[0];
+            var killed = service.Process.GetKernels()[0];
             Assert.True(Signals.Send(killed, Signals.Kill));
             await Wait.UntilAsync(
-                () => _service.Process.GetKernels() is var now && now.Count == kernels && !now.Contains(killed),
+                () => service.Process.GetKernels() is var now && now.Count == kernels && !now.Contains(killed),
                 "the kernel is replaced");
             await Wait.UntilAsync(() => Volatile.Read(ref answers) > before + 8, "conversions resume");
         }
@@ -206,7 +207,7 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
             while (!Volatile.Read(ref stop))
             {
                 // Make each image unique. Otherwise, one strike would send every copy to a quarantine kernel.
-                await _service.ConvertToBytesAsync(
+                await service.ConvertToBytesAsync(
                     [.. Photo, .. BitConverter.GetBytes(Interlocked.Increment(ref sent))]);
                 Interlocked.Increment(ref answers);
             }
@@ -216,8 +217,8 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
     [Fact]
     public async Task QuarantineKernel_KilledDuringStartup_IsRestarted()
     {
-        await using var service = await ServiceProcess.LaunchAsync();
-        var warm = await service.WarmKernelsAsync();
+        await using var service = await ServiceProcess.LaunchAsync(["--kernels", "3"]);
+        var warm = await service.WarmKernelsAsync(kernels: 3);
 
         // The quarantine kernel is the last one to start.
         Assert.True(Signals.Send(warm[^1], Signals.Kill));
@@ -226,7 +227,7 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
         Assert.True(Signals.Send(starting, Signals.Kill));
 
         await Wait.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a second replacement kernel starts");
-        Assert.Equal(warm.Count, (await service.WarmKernelsAsync()).Count);
+        Assert.Equal(warm.Count, (await service.WarmKernelsAsync(kernels: 3)).Count);
 
         int OtherThan(IReadOnlyList<int> known) => service.Process.GetKernels().Except(known).FirstOrDefault();
     }

@@ -26,13 +26,14 @@ internal sealed partial class ServiceProcess : Service
         WaitUntilReadyAsync(new ServiceProcess(arguments, settings, environment));
 
     /// <summary>
-    /// Waits until all kernels are warm and returns their process IDs. From then on, kernels use CPU time only for
-    /// conversions, and their number changes only if one crashes.
+    /// Waits until the kernels of an idle server are warm and returns their process IDs. From then on, they use CPU
+    /// time only for conversions.
     /// </summary>
+    /// <param name="kernels">The value of <c>--kernels</c>, without which a load starts further kernels.</param>
     public async Task<IReadOnlyList<int>> WarmKernelsAsync(int? kernels = null)
     {
-        // By default, the pool has one kernel per CPU plus one. It also has a spare kernel and a quarantine kernel.
-        var count = (kernels ?? (Environment.ProcessorCount + 1)) + 2;
+        // A pool of a fixed size also has a spare and a quarantine kernel. Any other has one kernel and a spare.
+        var count = kernels is null ? 2 : kernels + 2;
         var all = $"millrace_worker_kernels{{otel_scope_name=\"Millrace.Worker\"}} {count}";
         await Wait.UntilAsync(
             async () => (await Client.GetStringAsync("/metrics", Cancel)).Split('\n').Contains(all),

@@ -98,9 +98,8 @@ public sealed class TopTests
 
         Assert.True(code == 0, errors);
         Assert.Matches(@"interactive +0 +0 s\nheavy +0 +0 s\nbulk +0 +0 s\nwebhook +0 +0 s\n", output);
-        var kernels = Environment.ProcessorCount + 3;
         Assert.Matches(
-            $@"serve +http://{service.Address.Authority} +0\.0 +0 +{kernels} +0 +\d\.\d +\d+ MB\n", output);
+            $@"serve +http://{service.Address.Authority} +0\.0 +0 +2 +0 +\d\.\d +\d+ MB\n", output);
     }
 
     [Theory]

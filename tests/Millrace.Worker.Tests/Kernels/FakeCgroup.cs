@@ -9,16 +9,19 @@ internal sealed class FakeCgroup : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("millrace-group-").FullName;
 
-    public FakeCgroup()
+    public FakeCgroup(long limitBytes = 1000)
     {
         Write("groups", "0::/\n");
-        Write("memory.max", "1000\n");
+        Write("memory.max", FormattableString.Invariant($"{limitBytes}\n"));
         Write("memory.current", "500\n");
         Write("memory.stat", "anon 500\nfile 0\nshmem 0\n");
         Kills = 0;
     }
 
     public MemoryCgroup Group => new(Path.Combine(_root, "groups"), _root);
+
+    /// <summary>The limit in the files <c>pids.max</c> and <c>limits</c>.</summary>
+    public TaskLimit? TaskLimit => TaskLimit.Read(Path.Combine(_root, "groups"), _root, Path.Combine(_root, "limits"));
 
     public int Kills
     {

@@ -110,7 +110,7 @@ public sealed class AcquittalTests
         var pool = RunningWorker.Faulty with { QueueTimeout = TimeSpan.FromMilliseconds(10) };
         await using var worker = await RunningWorker.StartAsync(pool, new LeaseOptions { DeliveriesMax = 2 });
         await worker.Pool.StopAsync(TestContext.Current.CancellationToken);
-        await Task.WhenAll(Enumerable.Range(0, pool.Kernels + pool.Spares)
+        await Task.WhenAll(Enumerable.Range(0, pool.KernelsMax + pool.Spares)
             .Select(_ => ((IKernelProvider)worker.Pool).ConvertOnceAsync(TestKernel.Request(Good))));
 
         var delay = await worker.Queue.Put(worker.Ticket(Good), deliveries: 1).End;

@@ -79,7 +79,7 @@ public sealed partial class PoisonTests
     [Fact]
     public async Task Image_WhenKernelIsOomKilled_IsRequeuedWithoutStrike()
     {
-        using var memory = new FakeCgroup();
+        using var memory = new FakeCgroup(limitBytes: 1_000_000_000);
         await using var worker = await RunningWorker.StartAsync(RunningWorker.Faulty with { Group = memory.Group });
         var kernels = worker.Pool.ProcessIds.Select(id => new ProcessorTime(id)).ToList();
         var idle = kernels.Max(kernel => kernel.Read());
@@ -100,14 +100,14 @@ public sealed partial class PoisonTests
     [Fact]
     public async Task Image_WhenContainerMemoryIsNearlyFull_IsRequeuedUpToDeliveryLimit()
     {
-        using var memory = new FakeCgroup();
+        using var memory = new FakeCgroup(limitBytes: 1_000_000_000);
         await using var worker = await RunningWorker.StartAsync(
             RunningWorker.Faulty with { Group = memory.Group }, new LeaseOptions { DeliveriesMax = 2 });
-        memory.Write("memory.current", "999");
+        memory.Write("memory.current", "999000000");
 
         var released = await worker.Queue.Put(worker.Ticket(BadImage.Faulty("hang")), deliveries: 1).End;
         var last = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty("hang")), deliveries: 2);
-        memory.Write("memory.current", "500");
+        memory.Write("memory.current", "500000000");
         var next = await worker.ConvertAsync(worker.Ticket(Good));
 
         Assert.NotNull(released);

@@ -1,4 +1,5 @@
 using Millrace.Edge.Conversion;
+using Millrace.Worker.Pool;
 using static Millrace.Hosting.Imgproxy.VariableMaps;
 
 namespace Millrace.Hosting.Imgproxy;
@@ -38,7 +39,8 @@ internal static class ServerVariables
         new("MAX_CLIENTS", MapClients,
             "Maximum number of client connections, or 0 for no limit. Values below the default of 10,000 have no "
             + "effect, because requests wait for a worker instead of a connection."),
-        new("WORKERS", MapKernels, "Number of concurrent conversions. Default: the number of CPUs plus one."),
+        new("WORKERS", MapKernels,
+            "Number of concurrent conversions. Default: up to the number of CPUs plus one, as the memory allows."),
         new("CONCURRENCY", Unless("WORKERS", MapKernels),
             "Legacy name of IMGPROXY_WORKERS. Ignored if that variable is set."),
         new("REQUESTS_QUEUE_SIZE", MapQueueSize,
@@ -93,7 +95,7 @@ internal static class ServerVariables
     private static IEnumerable<(string, string)> MapQueueSize(string value, Variables all)
     {
         var waiting = ParseNumber(value, 90_000);
-        var running = all.Workers ?? Environment.ProcessorCount + 1;
+        var running = all.Workers ?? new KernelPoolOptions().KernelsMax;
         return waiting == 0 ? [] : [("Edge:Admission:RequestsMax", Format(waiting + running))];
     }
 

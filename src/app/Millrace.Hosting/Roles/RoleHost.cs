@@ -9,6 +9,7 @@ using Millrace.Hosting.Logging;
 using Millrace.Hosting.Secrets;
 using Millrace.Management.Store;
 using Millrace.Worker.Kernels;
+using Millrace.Worker.Pool;
 using OpenTelemetry.Metrics;
 
 namespace Millrace.Hosting.Roles;
@@ -45,6 +46,7 @@ internal static partial class RoleHost
         // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
         app.Services.GetService<MeterProvider>();
         CertificateMetrics.Observe(app.Services);
+        app.Services.GetService<KernelPool>()?.BeginStart();
         Proxies.Use(app);
         map(app);
         app.Lifetime.ApplicationStopping.Register(supervisor.NotifyStopping);

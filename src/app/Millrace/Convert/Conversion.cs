@@ -83,7 +83,7 @@ internal static class Conversion
     {
         var services = new ServiceCollection();
         var settings = new Dictionary<string, string?> { ["Worker:Pool:Sandbox"] = arguments.Sandbox.ToString() };
-        var kernels = arguments.Kernels ?? Math.Min(inputs.Count, new KernelPoolOptions().Kernels);
+        var kernels = arguments.Kernels ?? Math.Min(inputs.Count, new KernelPoolOptions().KernelsMax);
         settings["Worker:Pool:Kernels"] = FormattableString.Invariant($"{kernels}");
         // Directories contribute no videos, so any video has been named explicitly.
         var hasVideo = inputs.Exists(input => ImageFormats.Videos.Any(

@@ -87,7 +87,7 @@ internal static class RoleOptions
     public static Option<int?> Kernels() => new("--kernels")
     {
         Description = "Number of kernels (sandboxed processes that each convert one image at a time). "
-            + "Default: the number of CPUs plus one.",
+            + "Default: as many as the load needs, up to the number of CPUs plus one and what the memory allows.",
     };
 
     public static Option<string?> Name() => new("--name")

@@ -39,6 +39,12 @@ internal static class KernelEnvironment
         "MALLOC_TRIM_THRESHOLD_=67108864",
     ];
 
+    /// <summary>
+    /// Makes the garbage collector reuse memory sooner. By default, it lets garbage grow with the processor's cache and
+    /// to several times the pooled buffers. The values are hexadecimal.
+    /// </summary>
+    private static readonly string[] HeapTuning = ["DOTNET_GCgen0size=400000", "DOTNET_GCConserveMemory=7"];
+
     /// <summary>Returns the variables in the form <c>NAME=value</c>.</summary>
     /// <param name="faults">The fault injection setting for test builds of the kernel, or null to omit it.</param>
     /// <param name="skippedCodecs">The names of the optional codecs that the kernel must not load.</param>
@@ -46,8 +52,8 @@ internal static class KernelEnvironment
     {
         string[] always =
         [
-            "DOTNET_EnableDiagnostics=0", "DOTNET_TieredPGO=0", .. MallocTuning, "LC_ALL=C", "VIPS_WARNING=0",
-            DisableTempFiles, FixedThreads,
+            "DOTNET_EnableDiagnostics=0", "DOTNET_TieredPGO=0", .. HeapTuning, .. MallocTuning, "LC_ALL=C",
+            "VIPS_WARNING=0", DisableTempFiles, FixedThreads,
         ];
         if (skippedCodecs is { Count: > 0 })
             always = [.. always, $"{OptionalCodec.SkipVariable}={string.Join(',', skippedCodecs)}"];

@@ -1,9 +1,9 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
+using Millrace.Core.Buffers;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.KernelProtocol;
 
@@ -79,6 +79,9 @@ internal sealed class KernelProcess : IAsyncDisposable
     /// <summary>The kernel's current resident memory in bytes, or 0 if the process has exited.</summary>
     public long ResidentBytes => _memory.Read();
 
+    /// <summary>The kernel's resident memory when it became ready, in bytes.</summary>
+    public long InitialBytes { get; private set; }
+
     /// <summary>
     /// Kills the kernel if the current conversion has exceeded its limits. Does nothing while the kernel is idle. Only
     /// one thread may call this method.
@@ -124,6 +127,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         try
         {
             kernel.Hello = await kernel.ReceiveHelloAsync(timeout, cancellationToken);
+            kernel.InitialBytes = kernel.ResidentBytes;
             return kernel;
         }
         catch
@@ -272,17 +276,17 @@ internal sealed class KernelProcess : IAsyncDisposable
     [SuppressMessage("Reliability", "CA2000", Justification = "The receiver of the outcome disposes the image.")]
     private async Task<ConversionOutcome?> ReceiveImageAsync(KernelReplyHeader header)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(header.ImageBytes);
+        var buffer = ImageBuffers.Rent(header.ImageBytes);
         if (await FillAsync(buffer.AsMemory(0, header.ImageBytes)))
         {
             return ConversionOutcome.From(
                 new ConvertedImage(
                     buffer.AsMemory(0, header.ImageBytes), header.Format, header.Width, header.Height, header.Frames,
-                    header.Source!, () => ArrayPool<byte>.Shared.Return(buffer))
+                    header.Source!, () => ImageBuffers.Return(buffer))
                 { IsDamaged = header.IsDamaged, Warnings = header.Warnings, Route = header.Route },
                 default);
         }
-        ArrayPool<byte>.Shared.Return(buffer);
+        ImageBuffers.Return(buffer);
         return null;
     }
 

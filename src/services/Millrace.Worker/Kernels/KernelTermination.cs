@@ -33,7 +33,9 @@ internal enum KernelTerminationCause
     /// </summary>
     MemoryPressure,
 
-    /// <summary>The worker stopped the kernel to recycle it, to shut down, or because its image is blocked.</summary>
+    /// <summary>
+    /// The worker stopped the kernel to recycle it, to shut down, or because it was idle or its image is blocked.
+    /// </summary>
     Retired,
 }
 
@@ -141,6 +143,9 @@ internal readonly record struct KernelCallResult(ConversionOutcome? Outcome, Ker
 
     /// <summary>The CPU time that the kernel used for all transforms, as of the last sample.</summary>
     public TimeSpan CpuTime { get; init; }
+
+    /// <summary>The time for which the image waited for a kernel to start.</summary>
+    public TimeSpan Waited { get; init; }
 
     /// <summary>Creates a result for an outcome that no kernel produced.</summary>
     public static KernelCallResult From(ConversionOutcome outcome) => new(outcome, null, Held: false);

@@ -35,17 +35,21 @@ internal sealed class MemoryCgroup
     /// <param name="root">The cgroup mount point.</param>
     public MemoryCgroup(string groups, string root)
     {
-        (_names, var folders) = Find(groups, root);
+        var (isV1, folders) = CgroupFiles.Find(groups, root, "memory");
+        _names = isV1 ? V1Names : V2Names;
         var events = folders.Select(folder => Path.Combine(folder, _names.Events)).FirstOrDefault(File.Exists);
         _events = events is null ? null : new ProcFile(events);
         _limited = folders.FirstOrDefault(
-            folder => ParseNumber(ReadLines(Path.Combine(folder, _names.Limit)).FirstOrDefault()) < long.MaxValue / 2);
+            folder => CgroupFiles.ReadNumber(Path.Combine(folder, _names.Limit)) < long.MaxValue / 2);
         if (_limited is null) return;
         (_limit, _usage) = (new(Path.Combine(_limited, _names.Limit)), new(Path.Combine(_limited, _names.Usage)));
     }
 
     /// <summary>The memory cgroup of the current process.</summary>
-    public static MemoryCgroup Current { get; } = new("/proc/self/cgroup", "/sys/fs/cgroup");
+    public static MemoryCgroup Current { get; } = new(CgroupFiles.CurrentGroups, CgroupFiles.MountPoint);
+
+    /// <summary>The memory limit in bytes, or null if there is none.</summary>
+    public long? LimitBytes => CgroupFiles.ParseNumber(_limit?.Read());
 
     /// <summary>The number of processes in the cgroup that the OOM killer has killed.</summary>
     public long Kills => _events is null ? 0 : ParseEntry(_events.Read().Split('\n'), "oom_kill");
@@ -57,59 +61,23 @@ internal sealed class MemoryCgroup
     {
         get
         {
-            if (_limited is null || ParseNumber(_limit?.Read()) is not { } limit) return false;
+            if (_limited is null || LimitBytes is not { } limit) return false;
             var most = limit - (limit / HeadroomDivisor);
-            return ParseNumber(_usage?.Read()) is { } used && used > most
+            return CgroupFiles.ParseNumber(_usage?.Read()) is { } used && used > most
                 && used - GetPageCacheBytes(_limited) > most;
         }
     }
 
     private long GetPageCacheBytes(string folder)
     {
-        var lines = ReadLines(Path.Combine(folder, "memory.stat"));
+        var lines = CgroupFiles.ReadLines(Path.Combine(folder, "memory.stat"));
         return ParseEntry(lines, _names.Files) - ParseEntry(lines, _names.Shared);
     }
-
-    private static (CgroupFileNames Form, IReadOnlyList<string> Folders) Find(string groups, string root)
-    {
-        string[][] lines = [.. ReadLines(groups).Select(line => line.Split(':', 3)).Where(parts => parts.Length == 3)];
-        if (Array.Find(lines, parts => parts[1].Split(',').Contains("memory")) is { } first)
-            return (V1Names, [.. EnumerateAncestors(Path.Combine(root, "memory"), first[2])]);
-        return Array.Find(lines, parts => parts[0] == "0") is { } second
-            ? (V2Names, [.. EnumerateAncestors(root, second[2])])
-            : (V2Names, []);
-    }
-
-    // Parent directories are searched too, because a container may have its own cgroup mounted at the root while the
-    // listed path is still relative to the host.
-    private static IEnumerable<string> EnumerateAncestors(string root, string path)
-    {
-        if (path.Contains("..", StringComparison.Ordinal)) path = "";
-        for (path = path.TrimEnd('/'); path.Length > 0; path = path[..path.LastIndexOf('/')]) yield return root + path;
-        yield return root;
-    }
-
-    // Returns null for "max", which means that there is no limit.
-    private static long? ParseNumber(string? text) =>
-        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static long ParseEntry(string[] lines, string name) =>
         Array.Find(lines, line => line.StartsWith(name + " ", StringComparison.Ordinal)) is { } found
             ? long.Parse(found.AsSpan(name.Length + 1), CultureInfo.InvariantCulture)
             : 0;
-
-    private static string[] ReadLines(string path)
-    {
-        try
-        {
-            return File.Exists(path) ? File.ReadAllLines(path) : [];
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            // Treat an unreadable file like a system without cgroups. The per-kernel limits still apply.
-            return [];
-        }
-    }
 
     /// <summary>The file and entry names used by one cgroup version.</summary>
     private sealed record CgroupFileNames(string Limit, string Usage, string Events, string Files, string Shared);

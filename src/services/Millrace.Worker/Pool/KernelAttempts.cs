@@ -35,7 +35,8 @@ internal sealed class KernelAttempts(TimeProvider time)
         // Each additional transform has its own timing.
         var converted = request.Further.Count > 0 && result.Outcome is { } first
             ? first.Timing.Converted
-            : time.GetElapsedTime(start);
+            : time.GetElapsedTime(start) - result.Waited;
+        queued += result.Waited;
         Timing = new(Timing.Queued + queued, Timing.Converted + converted, Timing.Attempts + (result.Held ? 1 : 0));
         CpuTime += result.CpuTime;
         return result;

@@ -21,6 +21,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private readonly KernelSupervisor _supervisor;
     private readonly SemaphoreSlim _largeResults;
     private readonly QueueLimiter _slots;
+    private readonly int _largeResultsMax;
+    private Task? _starting;
     private volatile bool _stopping;
 
     /// <summary>Creates an empty pool. <see cref="StartAsync"/> starts the kernels.</summary>
@@ -34,8 +36,10 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         _logger = logger;
         _limits = limits;
         _supervisor = new KernelSupervisor(_options, limits, metrics, time, logger);
-        _largeResults = new SemaphoreSlim(_options.LargeResultsMax);
-        _slots = new QueueLimiter(_options.Kernels, _options.QueueMax);
+        Concurrency = _options.KernelsMax;
+        _largeResultsMax = _options.LargeResultsMax;
+        _largeResults = new SemaphoreSlim(_largeResultsMax);
+        _slots = new QueueLimiter(Concurrency, _options.QueueMax);
         metrics.Observe(() => _slots.Waiting, _supervisor.GetUsage);
     }
 
@@ -43,7 +47,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     public IReadOnlyCollection<int> ProcessIds => _supervisor.ProcessIds;
 
     /// <summary>The number of images that can be converted concurrently.</summary>
-    public int Concurrency => _options.Kernels;
+    public int Concurrency { get; }
 
     /// <summary>The build identifier reported by the kernels, which includes the libvips version.</summary>
     public string Build => _supervisor.Build;
@@ -51,15 +55,26 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <summary>One sentence about each optional codec that is installed but disabled.</summary>
     public IReadOnlyList<string> CodecProblems => _supervisor.CodecProblems;
 
+    /// <summary>The number of running kernels, including a prestarted quarantine kernel.</summary>
+    internal int RunningKernels => _supervisor.GetUsage().Count;
+
     /// <summary>How long shutdown waits for running conversions.</summary>
     internal TimeSpan DrainTimeout => _options.DrainTimeout;
 
-    /// <summary>Starts all kernels and waits until they are warmed up.</summary>
-    /// <exception cref="KernelStartException">A kernel failed to start, or its sandbox is incomplete.</exception>
+    /// <summary>
+    /// Lets the first kernels warm up while the rest of the process starts. <see cref="StartAsync"/> reports failures.
+    /// </summary>
+    public void BeginStart() => _starting ??= _supervisor.StartAsync();
+
+    /// <summary>Starts the first kernels and waits until they are warmed up.</summary>
+    /// <exception cref="KernelStartException">
+    /// A kernel failed to start, its sandbox is incomplete, or a limit of memory or tasks is too small.
+    /// </exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await _supervisor.StartAsync(cancellationToken);
-        LogStarted(_options.Kernels, _options.Spares, _supervisor.Build);
+        BeginStart();
+        await _starting!.WaitAsync(cancellationToken);
+        LogStarted(Concurrency, _options.Spares, _supervisor.Build);
         var (needed, allowed) =
             (KernelPoolOptions.GetMemoryForLargestImage(_limits), _options.GetKernelLimits(isLarge: true).MemoryBytes);
         if (needed > allowed) LogMemoryShort(needed, allowed);
@@ -146,7 +161,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private async Task<KernelCallResult> RunWithMemoryLimitAsync(
         ConversionRequest request, Func<ConversionRequest, Task<KernelCallResult>> convert)
     {
-        if (_options.LargeResultsMax == _options.Kernels || !RequestSize.HasLargeResult(request))
+        if (_largeResultsMax == Concurrency || !RequestSize.HasLargeResult(request))
             return await convert(request);
         using var timeout = new CancellationTokenSource(_options.ConversionElapsedMax, _time);
         try
@@ -170,13 +185,29 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
 
     private async Task<KernelCallResult> SendToKernelAsync(ConversionRequest request)
     {
+        _supervisor.BeginImage();
+        try
+        {
+            return await SendToLiveKernelAsync(request);
+        }
+        finally
+        {
+            _supervisor.EndImage();
+        }
+    }
+
+    private async Task<KernelCallResult> SendToLiveKernelAsync(ConversionRequest request)
+    {
+        var start = _time.GetTimestamp();
+
         // A kernel that exited before it received the image does not count as an attempt. The loop is bounded by the
         // pool size.
-        for (var tries = 0; tries < 1 + _options.Kernels + _options.Spares; tries++)
+        for (var tries = 0; tries < 1 + Concurrency + _options.Spares; tries++)
         {
             var kernel = await _supervisor.TakeAsync(_options.QueueTimeout);
             if (kernel is null) break;
-            var answer = await kernel.ConvertAsync(request);
+            var waited = _time.GetElapsedTime(start);
+            var answer = await kernel.ConvertAsync(request) with { Waited = waited };
             if (answer.Death is null)
             {
                 _supervisor.Return(kernel);
@@ -189,9 +220,13 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     }
 
     /// <summary>
-    /// Prestarts the next quarantine kernel. Only callers that handle crashes themselves need quarantine kernels.
+    /// Prestarts the first quarantine kernel, unless kernels start on demand. Only callers that handle crashes
+    /// themselves need quarantine kernels.
     /// </summary>
-    internal void PrestartQuarantineKernel() => _supervisor.PrestartQuarantineKernel();
+    internal void PrestartQuarantineKernel()
+    {
+        if (_options.Kernels is not null) _supervisor.PrestartQuarantineKernel();
+    }
 
     async Task<IQuarantineKernel?> IKernelProvider.TakeQuarantineKernelAsync(CancellationToken cancellationToken)
     {
@@ -274,7 +309,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     }
 
     [LoggerMessage(2000, LogLevel.Information,
-        "Started {Kernels} sandboxed kernels and {Spares} spare kernels (build {Build})")]
+        "Using up to {Kernels} sandboxed kernels and {Spares} spare kernels (build {Build})")]
     private partial void LogStarted(int kernels, int spares, string build);
 
     [LoggerMessage(2007, LogLevel.Warning,

@@ -23,6 +23,7 @@ public sealed record KernelPoolOptions
 
     private const long MemoryBytesDefault = 1L << 30;
     private const long LargeMemoryBytesDefault = 3L << 30;
+    private const long TotalMemoryBytesMin = 64L << 20;
     private const int LargeTimeoutFactor = 4;
 
     // An image's estimated memory may be up to five sixths of the kernel's limit. The rest covers the runtime and
@@ -30,11 +31,15 @@ public sealed record KernelPoolOptions
     private const int MemoryParts = 6;
 
     /// <summary>
-    /// Number of images converted concurrently. The <c>--kernels</c> option overrides this setting. Range: 1 to 1,024.
-    /// Default: the number of processors plus one. The extra kernel works while another waits for its next image, which
-    /// increases throughput by 15% on two processors.
+    /// Number of images converted concurrently. The <c>--kernels</c> option overrides this setting. If it is set, all
+    /// kernels start with the service and keep running. Range: 1 to 1,024. Default: kernels start on demand, up to the
+    /// number of processors plus one, one per 64 MiB of <see cref="TotalMemoryBytesMax"/>, and what the limit on tasks
+    /// allows.
     /// </summary>
-    [Range(1, 1024)] public int Kernels { get; init; } = Environment.ProcessorCount + 1;
+    [Range(1, 1024)] public int? Kernels { get; init; }
+
+    /// <summary>The number of images that can be converted concurrently.</summary>
+    public int KernelsMax => Kernels ?? PoolSizing.GetDefaultKernels(this);
 
     /// <summary>
     /// Number of additional warm kernels that replace a crashed kernel immediately. Range: 1 to 64. Default: 1.
@@ -61,9 +66,9 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// The number of concurrent quarantine kernels, in addition to the regular kernels: a quarter of
-    /// <see cref="Kernels"/>, and at least 1.
+    /// <see cref="KernelsMax"/>, and at least 1.
     /// </summary>
-    public int QuarantineKernels => Math.Max(1, Kernels / 4);
+    public int QuarantineKernels => PoolSizing.GetQuarantineKernels(KernelsMax);
 
     /// <summary>
     /// CPU time that a kernel may spend on one image before it is killed. The limit is four times as high if the source
@@ -102,8 +107,9 @@ public sealed record KernelPoolOptions
     /// Range: 64 MiB to 64 TiB. Default: 80% of the machine's memory or 60% of the container's limit, which leaves the
     /// rest for the server.
     /// </summary>
-    [Range(64L << 20, 64L << 40)]
-    public long TotalMemoryBytesMax { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 5 * 4;
+    [Range(TotalMemoryBytesMin, 64L << 40)]
+    public long TotalMemoryBytesMax { get; init; } =
+        Math.Max(TotalMemoryBytesMin, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 5 * 4);
 
     /// <summary>
     /// Number of images after which a kernel is replaced with a new process. Range: 1 to 1,000,000. Default: 1,000.
@@ -155,13 +161,13 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// The number of large results that may be produced concurrently, assuming that each uses its full memory limit. At
-    /// most <see cref="Kernels"/>.
+    /// most <see cref="KernelsMax"/>.
     /// </summary>
     internal int LargeResultsMax =>
-        (int)Math.Clamp(TotalMemoryBytesMax / GetKernelLimits(isLarge: true).MemoryBytes, 1, Kernels);
+        (int)Math.Clamp(TotalMemoryBytesMax / GetKernelLimits(isLarge: true).MemoryBytes, 1, KernelsMax);
 
     /// <summary>
-    /// The number of kernels that are started concurrently at startup. More would only compete for the processors, and
+    /// The number of kernels that are started concurrently. More would only compete for the processors, and
     /// could exceed <see cref="StartTimeout"/> together.
     /// </summary>
     internal int ConcurrentStarts { get; init; } = Environment.ProcessorCount + 2;
@@ -170,10 +176,17 @@ public sealed record KernelPoolOptions
     /// The number of kernels that are replaced concurrently: one for every eight kernels, so that a large pool recovers
     /// from crashes as quickly as a small one.
     /// </summary>
-    internal int ConcurrentReplacements => Math.Clamp(Kernels / 8, 1, ConcurrentStarts);
+    internal int ConcurrentReplacements => Math.Clamp(KernelsMax / 8, 1, ConcurrentStarts);
 
     /// <summary>The memory cgroup that the kernels share with this process.</summary>
     internal MemoryCgroup Group { get; init; } = MemoryCgroup.Current;
+
+    internal TaskLimit? TaskLimit { get; init; } = TaskLimit.Current;
+
+    internal int Processors { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>A kernel that is not needed is retired after one to two of these periods.</summary>
+    internal TimeSpan IdlePeriod { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Returns the resource limits for one image.</summary>
     /// <param name="isLarge">Whether the source image or the result exceeds 12.5 megapixels.</param>

@@ -8,25 +8,34 @@ using Millrace.Worker.Kernels;
 namespace Millrace.Worker.Pool;
 
 /// <summary>
-/// Maintains the configured number of warm kernels. Some loops reap and replace kernels, and another enforces the
-/// resource limits of busy kernels. All loops end when the supervisor is disposed.
+/// Maintains as many warm kernels as <see cref="KernelDemand"/> asks for. Some loops start, reap and replace kernels,
+/// and another enforces the resource limits of busy kernels and retires idle ones. All loops end when the supervisor is
+/// disposed.
 /// </summary>
 internal sealed partial class KernelSupervisor(
     KernelPoolOptions options, ImageLimits limits, WorkerMetrics metrics, TimeProvider time, ILogger logger)
     : IAsyncDisposable
 {
+    // A kernel in an idle pool is replaced if it has grown by more than this.
+    private const long IdleGrowthBytesMax = 16 << 20;
+
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LastBackoff = TimeSpan.FromSeconds(5);
 
     private readonly KernelLimits _usual = options.GetKernelLimits(isLarge: false);
     private readonly KernelLimits _large = options.GetKernelLimits(isLarge: true);
-    private readonly Channel<KernelProcess> _idle = Channel.CreateUnbounded<KernelProcess>();
+    private readonly IdleKernels _idle = new();
+    private readonly KernelDemand _demand =
+        new(options.Kernels ?? 1, options.KernelsMax, options.Spares, GetInitialKernels(options));
+
+    // One item for each kernel by which the pool must grow.
+    private readonly Channel<bool> _pendingStarts = Channel.CreateUnbounded<bool>();
 
     // Only a few replacements start at a time. Crashed kernels are reaped, counted and logged immediately, without
     // waiting for earlier replacements.
-    private readonly Channel<(Task Terminated, bool IsOrdinary)> _pendingReplacements =
-        Channel.CreateUnbounded<(Task, bool)>();
+    private readonly Channel<(Task Terminated, Successor Successor)> _pendingReplacements =
+        Channel.CreateUnbounded<(Task, Successor)>();
 
     // The regular kernels. A kernel's value becomes false when the kernel is scheduled for replacement.
     private readonly ConcurrentDictionary<KernelProcess, bool> _kernels = new();
@@ -36,11 +45,14 @@ internal sealed partial class KernelSupervisor(
     private readonly PrestartedKernel _prestarted = new(logger);
     private readonly CancellationTokenSource _stop = new();
     private KernelStarter? _starter;
+    private Task _starting = Task.CompletedTask;
     private Task _replacing = Task.CompletedTask;
     private Task _watching = Task.CompletedTask;
     private int _missing;
     private long _idleExitAt = long.MinValue;
     private KernelProcess? _relieving;
+    private volatile bool _hasUsedQuarantine;
+    private bool _isRecycling;
 
     public IReadOnlyCollection<int> ProcessIds => [.. Alive.Select(kernel => kernel.ProcessId)];
 
@@ -63,49 +75,45 @@ internal sealed partial class KernelSupervisor(
         return (alive.Count, alive.Sum(kernel => kernel.ResidentBytes));
     }
 
-    /// <summary>Starts all kernels, several at a time.</summary>
+    /// <summary>Starts the first kernels, several at a time. Disposing the supervisor cancels the startup.</summary>
     /// <exception cref="KernelStartException">
-    /// A kernel failed to start. The other kernels have been stopped.
+    /// A kernel failed to start, or a limit is too small. The other kernels have been stopped.
     /// </exception>
-    public async Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync()
     {
-        _starter = new KernelStarter(KernelProgram.Find(options.KernelPath), options, limits, metrics, time, logger);
-        var limit = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = options.ConcurrentStarts,
-            CancellationToken = cancellationToken,
-        };
         try
         {
-            await Parallel.ForAsync(
-                0, options.Kernels + options.Spares, limit,
-                async (_, _) => Add(await _starter.StartAsync(cancellationToken)));
+            await (_starting = Task.Run(StartInitialKernelsAsync));
         }
         catch
         {
             await DisposeAsync();
             throw;
         }
-        _replacing = Task.WhenAll(
-            Enumerable.Range(0, options.ConcurrentReplacements).Select(_ => RunReplacementLoopAsync(_stop.Token)));
-        // Use a dedicated thread, because a timer would wake three threads 50 times per second.
-        _watching = Task.Factory.StartNew(
-            RunWatchdog, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
-    /// <summary>Takes the kernel that has been idle the longest.</summary>
+    /// <summary>Counts an image until <see cref="EndImage"/>, and starts a kernel if the pool must grow.</summary>
+    public void BeginImage()
+    {
+        _demand.BeginImage();
+        Grow();
+    }
+
+    public void EndImage() => _demand.EndImage();
+
+    /// <summary>Takes the first kernel that is idle, whether it has finished an image or its startup.</summary>
     /// <returns>The kernel, or null if none became available before the timeout.</returns>
     public async ValueTask<KernelProcess?> TakeAsync(TimeSpan timeout)
     {
         while (true)
         {
-            if (!_idle.Reader.TryRead(out var kernel))
+            if (_idle.TryTake() is not { } kernel)
             {
                 using var waited = new CancellationTokenSource(timeout, time);
                 using var linked = CancellationTokenSource.CreateLinkedTokenSource(waited.Token, _stop.Token);
                 try
                 {
-                    kernel = await _idle.Reader.ReadAsync(linked.Token);
+                    kernel = await _idle.TakeAsync(linked.Token);
                 }
                 catch (OperationCanceledException)
                 {
@@ -126,7 +134,7 @@ internal sealed partial class KernelSupervisor(
 
         // Recycle only one kernel at a time, because kernels that started together reach the limit together.
         if (spent && Volatile.Read(ref _missing) == 0) Replace(kernel);
-        else _idle.Writer.TryWrite(kernel);
+        else _idle.Add(kernel);
     }
 
     /// <summary>
@@ -135,9 +143,10 @@ internal sealed partial class KernelSupervisor(
     public void Replace(KernelProcess kernel)
     {
         if (!_kernels.TryUpdate(kernel, false, true)) return;
+        _idle.TryRemove(kernel);
         if (kernel.HasExitedIdle) Volatile.Write(ref _idleExitAt, time.GetTimestamp());
         Interlocked.Increment(ref _missing);
-        _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), true));
+        _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), Successor.Regular));
     }
 
     /// <summary>
@@ -160,6 +169,7 @@ internal sealed partial class KernelSupervisor(
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, cancellationToken);
         linked.Token.ThrowIfCancellationRequested();
+        _hasUsedQuarantine = true;
         var kernel = _prestarted.Take() ?? await _starter!.StartAsync(linked.Token);
         _quarantineKernels[kernel] = true;
         if (!_stop.IsCancellationRequested) return kernel;
@@ -183,6 +193,9 @@ internal sealed partial class KernelSupervisor(
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
+
+        // The caller of StartAsync reports a failed startup.
+        await _starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(_replacing, _watching);
         var ahead = await _prestarted.CloseAsync();
         await Task.WhenAll(_kernels.Keys.Concat(_quarantineKernels.Keys).Append(ahead).OfType<KernelProcess>()
@@ -191,18 +204,57 @@ internal sealed partial class KernelSupervisor(
         _kernels.Clear();
     }
 
+    // With kernels on demand, the service is ready as soon as it has one kernel. The spares follow.
+    private static int GetInitialKernels(KernelPoolOptions options) => options.Kernels + options.Spares ?? 1;
+
+    private async Task StartInitialKernelsAsync()
+    {
+        if (PoolSizing.FindShortage(options) is { } shortage) throw new KernelStartException(shortage);
+        _starter = new KernelStarter(KernelProgram.Find(options.KernelPath), options, limits, metrics, time, logger);
+        var limit = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = options.ConcurrentStarts,
+            CancellationToken = _stop.Token,
+        };
+        await Parallel.ForAsync(
+            0, GetInitialKernels(options), limit, async (_, token) => Add(await _starter.StartAsync(token)));
+        _replacing = Task.WhenAll(
+            Enumerable.Range(0, options.ConcurrentReplacements).Select(_ => RunReplacementLoopAsync(_stop.Token))
+                .Append(RunGrowthLoopAsync(limit)));
+        // Use a dedicated thread, because a timer would wake three threads 50 times per second.
+        _watching = Task.Factory.StartNew(
+            RunWatchdog, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Grow();
+    }
+
+    private void Grow()
+    {
+        while (_demand.TryAddKernel()) _pendingStarts.Writer.TryWrite(true);
+    }
+
+    private async Task RunGrowthLoopAsync(ParallelOptions limit)
+    {
+        try
+        {
+            await Parallel.ForEachAsync(
+                _pendingStarts.Reader.ReadAllAsync(_stop.Token), limit,
+                async (_, token) => Add(await StartWithRetryAsync(token)));
+        }
+        catch (OperationCanceledException)
+        {
+            // The pool is shutting down.
+        }
+    }
+
     private async Task RunReplacementLoopAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (var (terminated, isOrdinary) in _pendingReplacements.Reader.ReadAllAsync(cancellationToken))
+            await foreach (var (terminated, successor) in _pendingReplacements.Reader.ReadAllAsync(cancellationToken))
             {
                 await terminated;
-                if (!isOrdinary)
-                {
-                    PrestartQuarantineKernel();
-                    continue;
-                }
+                if (successor == Successor.Quarantine) PrestartQuarantineKernel();
+                if (successor != Successor.Regular) continue;
                 Add(await StartWithRetryAsync(cancellationToken));
                 Interlocked.Decrement(ref _missing);
             }
@@ -235,11 +287,12 @@ internal sealed partial class KernelSupervisor(
     {
         (Build, CodecProblems) = (kernel.Hello.Build, kernel.Hello.CodecProblems);
         _kernels[kernel] = true;
-        _idle.Writer.TryWrite(kernel);
+        _idle.Add(kernel);
     }
 
     private void RunWatchdog()
     {
+        var periodStart = time.GetTimestamp();
         while (!_stop.Token.WaitHandle.WaitOne(WatchInterval))
         {
             foreach (var (kernel, _) in _kernels)
@@ -249,10 +302,43 @@ internal sealed partial class KernelSupervisor(
             }
             foreach (var (kernel, _) in _quarantineKernels) kernel.EnforceLimits(_usual, _large);
             RelieveMemoryPressure();
-            if (_prestarted.TakeDead() is not { } dead) continue;
-            _quarantineKernels[dead] = true;
-            _pendingReplacements.Writer.TryWrite((TerminateAsync(dead), false));
+            if (_prestarted.TakeDead() is { } dead) EndPrestartedKernel(dead, Successor.Quarantine);
+            if (_isRecycling && Volatile.Read(ref _missing) == 0) _isRecycling = TryRecycleGrownKernel();
+            if (time.GetElapsedTime(periodStart) < options.IdlePeriod) continue;
+            periodStart = time.GetTimestamp();
+            RetireIdleKernels();
+            _isRecycling = true;
         }
+    }
+
+    // The largest kernels go first.
+    private void RetireIdleKernels()
+    {
+        _demand.EndPeriod();
+        foreach (var kernel in _kernels.Keys.OrderByDescending(kernel => kernel.ResidentBytes))
+        {
+            if (_demand.TryRemoveKernel(() => _idle.TryRemove(kernel) && _kernels.TryUpdate(kernel, false, true)))
+                _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), Successor.None));
+        }
+        if (options.Kernels is null && !_hasUsedQuarantine && _prestarted.Take() is { } unused)
+            EndPrestartedKernel(unused, Successor.None);
+        _hasUsedQuarantine = false;
+    }
+
+    // Only a new process is free of pooled buffers, caches and fragmentation.
+    private bool TryRecycleGrownKernel()
+    {
+        if (!_demand.IsIdle) return false;
+        var grown = _kernels.Keys.FirstOrDefault(
+            kernel => kernel.ResidentBytes > kernel.InitialBytes + IdleGrowthBytesMax && _idle.TryRemove(kernel));
+        if (grown is not null) Replace(grown);
+        return grown is not null;
+    }
+
+    private void EndPrestartedKernel(KernelProcess kernel, Successor successor)
+    {
+        _quarantineKernels[kernel] = true;
+        _pendingReplacements.Writer.TryWrite((TerminateAsync(kernel), successor));
     }
 
     // Kills the busy kernel that uses the most memory, before the OOM killer picks another process or kills the whole
@@ -263,6 +349,14 @@ internal sealed partial class KernelSupervisor(
         _relieving = _kernels.Keys.Concat(_quarantineKernels.Keys).Where(kernel => kernel.IsBusy)
             .MaxBy(kernel => kernel.ResidentBytes);
         _relieving?.Kill(KernelTerminationCause.MemoryPressure);
+    }
+
+    /// <summary>The kind of kernel that is started after another has ended.</summary>
+    private enum Successor
+    {
+        None,
+        Regular,
+        Quarantine,
     }
 
     [LoggerMessage(2001, LogLevel.Warning,

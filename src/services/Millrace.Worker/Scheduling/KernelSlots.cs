@@ -37,7 +37,7 @@ internal sealed partial class KernelSlots
     {
         _paces = paces;
         _logger = logger;
-        KernelCount = pool.Value.Kernels;
+        KernelCount = pool.Value.KernelsMax;
         _ahead = new FetchAhead(KernelCount, time);
         Bytes = new LaneLimiter(KernelCount + _ahead.Max);
         Kernels = new LaneLimiter(KernelCount);
