@@ -36,7 +36,7 @@ internal sealed class IdleMemoryTrigger
 {
     // Health checks, metrics and background loops allocate less than this in a period.
     private const long IdleAllocationBytesMax = 4 << 20;
-    private const int GrowthDivisor = 16;
+    private const int GrowthDivisor = 8;
 
     private long _allocatedBytes;
     private long _releasedToBytes;
