@@ -21,12 +21,12 @@ public sealed class PoolSizingTests
 
         var options = CreateOptions(container, processors);
 
-        Assert.Equal((expected, null), (options.KernelsMax, PoolSizing.FindShortage(options)));
+        Assert.Equal((expected, null), (options.KernelsMax, Record.Exception(() => PoolSizing.Check(options))));
     }
 
     [Theory]
     [InlineData(2, "100", 2)]
-    [InlineData(16, "200", 7)]
+    [InlineData(16, "200", 6)]
     [InlineData(16, "max", 17)]
     public void Kernels_ByDefault_FitTaskLimit(int processors, string tasks, int expected)
     {
@@ -35,7 +35,7 @@ public sealed class PoolSizingTests
 
         var options = CreateOptions(container, processors);
 
-        Assert.Equal((expected, null), (options.KernelsMax, PoolSizing.FindShortage(options)));
+        Assert.Equal((expected, null), (options.KernelsMax, Record.Exception(() => PoolSizing.Check(options))));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class PoolSizingTests
 
         var options = CreateOptions(container, processors: 2) with { Kernels = 6 };
 
-        Assert.Equal((6, null), (options.KernelsMax, PoolSizing.FindShortage(options)));
+        Assert.Equal((6, null), (options.KernelsMax, Record.Exception(() => PoolSizing.Check(options))));
     }
 
     [Theory]

@@ -26,6 +26,7 @@ internal static class WorkerRole
 
     private static WebApplicationBuilder Compose(RoleArguments arguments, string? name)
     {
+        KernelPool.CheckLimits();
         var builder = arguments.CreateBuilder();
         Settings.AddLimits(builder.Services);
         AcceptanceReadiness.Add(builder.Services);

@@ -8,6 +8,7 @@ using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Queue.Sqlite;
 using Millrace.Worker;
+using Millrace.Worker.Pool;
 
 namespace Millrace.Hosting.SingleServer;
 
@@ -22,6 +23,7 @@ internal static partial class ImgproxyServer
     /// <summary>Runs the server until shutdown, and returns an <see cref="ExitCode"/>.</summary>
     public static async Task<int> RunAsync(Variables variables, CancellationToken cancellationToken)
     {
+        KernelPool.CheckLimits();
         var warnings = UnsupportedVariables.Check(variables);
         var url = await ListenAddress.ResolveAsync(ImgproxyDefaults.GetListenUrl(variables), cancellationToken);
         var scratch = CreateScratchDirectory();

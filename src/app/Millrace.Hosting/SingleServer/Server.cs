@@ -42,6 +42,7 @@ internal static class Server
         if (arguments.Validate() is { } refusal) return RoleHost.Fail(refusal);
         return await RoleHost.GuardAsync(async () =>
         {
+            KernelPool.CheckLimits();
             using var folder = DataDirectory.Open(arguments.Data);
             await using var management = arguments.Open
                 ? null

@@ -18,18 +18,18 @@ public static class ImageBuffers
         GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (32 * PooledBytesMax),
         1, ArraysPerProcessorMax * Environment.ProcessorCount);
 
-    private static volatile ArrayPool<byte> _pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
+    private static volatile ArrayPool<byte> Pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
 
     /// <summary>Returns an array with at least the given length and undefined content.</summary>
     public static byte[] Rent(int length) =>
-        length <= PooledBytesMax ? _pool.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+        length <= PooledBytesMax ? Pool.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
 
     /// <summary>Takes back an array from <see cref="Rent"/>. The caller must not use the array afterward.</summary>
     public static void Return(byte[] array)
     {
-        if (array.Length <= PooledBytesMax) _pool.Return(array);
+        if (array.Length <= PooledBytesMax) Pool.Return(array);
     }
 
     /// <summary>Leaves the free arrays to the garbage collector. Rented arrays can still be returned.</summary>
-    public static void Clear() => _pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
+    public static void Clear() => Pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
 }

@@ -62,6 +62,13 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     internal TimeSpan DrainTimeout => _options.DrainTimeout;
 
     /// <summary>
+    /// Checks that the limits of memory and tasks allow one kernel. Call this before starting other components, which
+    /// would fail without an explanation.
+    /// </summary>
+    /// <exception cref="KernelStartException">A limit is too small. The message names it.</exception>
+    public static void CheckLimits() => PoolSizing.Check(new KernelPoolOptions { Kernels = 1 });
+
+    /// <summary>
     /// Lets the first kernels warm up while the rest of the process starts. <see cref="StartAsync"/> reports failures.
     /// </summary>
     public void BeginStart() => _starting ??= _supervisor.StartAsync();

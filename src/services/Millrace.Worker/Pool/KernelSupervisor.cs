@@ -209,7 +209,7 @@ internal sealed partial class KernelSupervisor(
 
     private async Task StartInitialKernelsAsync()
     {
-        if (PoolSizing.FindShortage(options) is { } shortage) throw new KernelStartException(shortage);
+        PoolSizing.Check(options);
         _starter = new KernelStarter(KernelProgram.Find(options.KernelPath), options, limits, metrics, time, logger);
         var limit = new ParallelOptions
         {

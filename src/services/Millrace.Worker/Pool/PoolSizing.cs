@@ -1,3 +1,4 @@
+using Millrace.Worker.Kernels;
 using static System.FormattableString;
 
 namespace Millrace.Worker.Pool;
@@ -18,7 +19,7 @@ internal static class PoolSizing
 
     // For each processor, the server has two threads of the garbage collector and one of the thread pool.
     private const int ServerTasksPerProcessor = 3;
-    private const int ServerFixedTasks = 32;
+    private const int ServerFixedTasks = 40;
 
     /// <summary>Returns one kernel per processor plus one, or as many as the limits allow, but at least one.</summary>
     public static int GetDefaultKernels(KernelPoolOptions options)
@@ -28,8 +29,11 @@ internal static class PoolSizing
         return kernels;
     }
 
-    /// <summary>Returns an error message if a limit is too small for the pool to run, or otherwise null.</summary>
-    public static string? FindShortage(KernelPoolOptions options) => FindShortage(options, options.KernelsMax);
+    /// <exception cref="KernelStartException">A limit is too small for the pool to run.</exception>
+    public static void Check(KernelPoolOptions options)
+    {
+        if (FindShortage(options, options.KernelsMax) is { } shortage) throw new KernelStartException(shortage);
+    }
 
     public static int GetQuarantineKernels(int kernels) => Math.Max(1, kernels / 4);
 
