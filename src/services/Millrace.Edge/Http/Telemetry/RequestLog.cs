@@ -40,27 +40,33 @@ internal sealed partial class RequestLog(
         }
         finally
         {
-            WriteEntry(context, facts, span, time.GetElapsedTime(began));
+            if (span is not null) AddTags(span, context, facts);
+            WriteEntry(context, facts, time.GetElapsedTime(began));
         }
     }
 
-    private void WriteEntry(HttpContext context, RequestLogData facts, Activity? span, TimeSpan took)
+    private static void AddTags(Activity span, HttpContext context, RequestLogData facts) => span
+        .SetTag("millrace.job", context.TraceIdentifier)
+        .SetTag("millrace.tenant", GetTenant(context))
+        .SetTag("millrace.request_id", ClientRequestId.Read(context.Request))
+        .SetTag(EdgeActivities.WorkerTag, facts.Timing.Worker);
+
+    private static string GetTenant(HttpContext context) =>
+        context.Features.Get<AuthenticatedCaller>()?.Caller.Tenant ?? None;
+
+    private void WriteEntry(HttpContext context, RequestLogData facts, TimeSpan took)
     {
-        var tenant = context.Features.Get<AuthenticatedCaller>()?.Caller.Tenant ?? None;
-        span?.SetTag("millrace.job", context.TraceIdentifier).SetTag("millrace.tenant", tenant);
-        var requestId = ClientRequestId.Read(context.Request);
-        span?.SetTag("millrace.request_id", requestId).SetTag(EdgeActivities.WorkerTag, facts.Timing.Worker);
         var reason = GetFailureReason(context, facts);
         if (reason is null && !IsSampled(context.TraceIdentifier)) return;
         if (!GetLimit(reason, context.Response.StatusCode).TryAcquire(out var untold)) return;
         if (untold > 0) LogUntold(untold);
         var (client, source) = GetDetails(context, facts, hasFailed: reason is not null);
         LogRequest(
-            context.TraceIdentifier, tenant, context.Request.Method, GetRoutePattern(context),
+            context.TraceIdentifier, GetTenant(context), context.Request.Method, GetRoutePattern(context),
             context.Response.StatusCode,
             reason ?? "ok", facts.BytesIn, context.Response.ContentLength ?? 0, Milliseconds(took),
             Milliseconds(facts.Timing.Queued), Milliseconds(facts.Timing.Converted),
-            facts.Timing.Worker ?? None, requestId ?? None, client, source);
+            facts.Timing.Worker ?? None, ClientRequestId.Read(context.Request) ?? None, client, source);
     }
 
     private (string Client, string Source) GetDetails(HttpContext context, RequestLogData facts, bool hasFailed)
