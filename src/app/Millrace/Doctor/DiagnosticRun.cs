@@ -59,18 +59,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         WebApplicationBuilder builder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var settings = builder.Configuration;
-        var directories = ConfiguredDirectory.FindAll(settings);
-        foreach (var (name, path, _) in directories)
-        {
-            yield return await RunSingleCheckAsync(
-                $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
-                cancellationToken);
-        }
-        foreach (var finding in CertificateDiagnostics.CheckFiles(settings, TimeProvider.System.GetUtcNow()))
-            yield return finding;
-        var units = await RunWithTimeoutAsync(
-            UnitDiagnostics.Part, token => UnitDiagnostics.RunAsync(arguments, directories, token), cancellationToken);
-        foreach (var finding in units) yield return finding;
+        await foreach (var finding in CheckFilesAsync(settings, cancellationToken)) yield return finding;
         using var clocks = new ClockDiagnostics(TimeProvider.System);
         foreach (var (name, setting) in Clocks)
         {
@@ -84,6 +73,23 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             "feed", token => FeedDiagnostics.RunAsync(app.Services, arguments.SecretPath, token), cancellationToken);
         foreach (var finding in access) yield return finding;
         await foreach (var finding in CheckFeedRevisionsAsync(feed, cancellationToken)) yield return finding;
+    }
+
+    private async IAsyncEnumerable<Finding> CheckFilesAsync(
+        ConfigurationManager settings, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var directories = ConfiguredDirectory.FindAll(settings);
+        foreach (var (name, path, _) in directories)
+        {
+            yield return await RunSingleCheckAsync(
+                $"disk of {name}", token => DirectoryDiagnostics.RunAsync(name, path, TimeProvider.System, token),
+                cancellationToken);
+        }
+        foreach (var finding in CertificateDiagnostics.CheckFiles(settings, TimeProvider.System.GetUtcNow()))
+            yield return finding;
+        var units = await RunWithTimeoutAsync(
+            UnitDiagnostics.Part, token => UnitDiagnostics.RunAsync(arguments, directories, token), cancellationToken);
+        foreach (var finding in units) yield return finding;
     }
 
     private async IAsyncEnumerable<Finding> CheckBackendsAsync(
