@@ -43,6 +43,26 @@ public sealed class BackupDiskTests : IDisposable
     }
 
     [Fact]
+    public async Task Backup_OnAFatDisk_RemovesItsOutdatedSnapshot()
+    {
+        await _all.UploadAsync("data", "a");
+
+        await _all.RunScriptAsync(
+            """
+            mkdir fat
+            /usr/sbin/mkfs.vfat -C fat.img 131072
+            fusefat -o rw+ fat.img fat
+            trap 'umount --lazy fat' EXIT
+            millrace backup fat/backup --data data
+            millrace backup fat/backup --data data
+            test "$(ls fat/backup/snapshots | wc -l)" = 1
+            millrace restore fat/backup --data restored
+            """);
+
+        Assert.Single(_all.Find("restored", "a"));
+    }
+
+    [Fact]
     public async Task Backup_AfterItsDiskWasFull_RemovesWhatTheServerNoLongerHas()
     {
         // A killed server leaves its usage journal at full size.

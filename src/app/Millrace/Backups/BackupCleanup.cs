@@ -25,13 +25,23 @@ internal static class BackupCleanup
     {
         try
         {
-            snapshot.Delete(recursive: true);
+            Remove(snapshot);
             return null;
         }
-        catch (IOException exception)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return $"The outdated snapshot '{snapshot.FullName}' was not removed: {exception.Message} Close the "
                 + "programs that use it. The next backup tries again.";
         }
+    }
+
+    // A recursive deletion first tries to remove the directory itself, which some FUSE disks answer with "denied".
+    private static void Remove(FileSystemInfo entry)
+    {
+        if (entry is DirectoryInfo { LinkTarget: null } directory)
+        {
+            foreach (var child in directory.GetFileSystemInfos()) Remove(child);
+        }
+        entry.Delete();
     }
 }

@@ -71,6 +71,11 @@ internal static class BackupCommands
                 return RoleHost.Fail(
                     $"The {command.Name} failed: {exception.Message} Check free space and permissions.");
             }
+            catch (IOException exception) when (exception.HResult == BackupWriter.NoSpace)
+            {
+                return RoleHost.Fail(
+                    $"The {command.Name} failed: {exception.Message}. Free up space, and run the command again.");
+            }
         }));
         return command;
     }
@@ -79,7 +84,7 @@ internal static class BackupCommands
     {
         const string omitted = "which the backup does not include. Back it up separately.";
         if (DataBuckets.FindOriginals(data) is { } originals)
-            Console.Out.WriteLine($"The images are in the bucket '{originals}', {omitted}");
+            Console.Out.WriteLine($"The server stores images in the bucket '{originals}', {omitted}");
         if (DataBuckets.FindStore(data) is { } store)
             Console.Out.WriteLine($"Jobs, raw usage and invoices are in the bucket '{store}', {omitted}");
     }

@@ -13,10 +13,10 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
     /// <summary>The option that sets <see cref="IsForced"/>.</summary>
     public const string ForceOption = "--force";
 
-    private const int PassesMax = 20;
+    /// <summary>The errno value ENOSPC, which .NET reports in HResult.</summary>
+    public const int NoSpace = 28;
 
-    // The errno value ENOSPC, which .NET reports in HResult.
-    private const int NoSpace = 28;
+    private const int PassesMax = 20;
 
     // The server's write-ahead logs grow while a snapshot is open, so more files than this are copied without one.
     private const int FinalFilesMax = 1_000;
