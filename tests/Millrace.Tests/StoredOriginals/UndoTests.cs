@@ -32,6 +32,19 @@ public sealed class UndoTests(ShopServer server) : IDisposable
     }
 
     [Fact]
+    public async Task DeleteOne_WarnsOnlyIfTheTrashHasNoCopy()
+    {
+        await _shop.StoreAsync("kept.jpg", "lost.jpg");
+
+        var kept = await _shop.RunAsync(0, "delete", "kept.jpg");
+        await _shop.RunAsync(0, "trash", "keep", "0s", "--yes");
+        var lost = await _shop.RunAsync(0, "delete", "lost.jpg");
+
+        Assert.DoesNotContain("cannot be undone", kept);
+        Assert.Contains("cannot be undone", lost);
+    }
+
+    [Fact]
     public async Task Undo_OfACommandThatEvictedItsOwnEntries_NamesThemAndFails()
     {
         await using var limited = await Service.StartAsync(

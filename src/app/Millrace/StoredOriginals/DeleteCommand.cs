@@ -40,8 +40,10 @@ internal static class DeleteCommand
         }
         var path = await call.Names.ResolveAsync(given) ?? given;
         await call.Names.RejectFallbackAsync(path);
+        var undo = await DeletionUndo.StartAsync(call, path);
         await call.Originals.DeleteAsync(path, call.Cancel);
         Console.Out.WriteLine($"Deleted {path}.");
+        await undo.WarnIfLostAsync(path);
         return ExitCode.Done;
     }
 

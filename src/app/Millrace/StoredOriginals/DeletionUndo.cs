@@ -5,11 +5,14 @@ using Millrace.Core.Originals;
 namespace Millrace.StoredOriginals;
 
 /// <summary>
-/// Prints the command that undoes a bulk deletion or replacement. The times and numbers come from the trash, because
+/// Prints the command that undoes a deletion or replacement. The times and numbers come from the trash, because
 /// this machine's clock can differ from the server's, and because a full trash drops entries.
 /// </summary>
 internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
 {
+    private const string NotInTrash =
+        "This cannot be undone, because the trash is turned off or full, or the server's disk is almost full.";
+
     // The listing must also run after Ctrl+C.
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
 
@@ -50,12 +53,20 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         {
             null when entries.Count > 0 => Describe(entries, deleted, isComplete),
             null when deleted == 0 => "The trash has no originals from this command.",
-            null => "This cannot be undone, because the trash is turned off or full.",
+            null => NotInTrash,
             TrashOptions.NoTrash => $"{_obstacle} Deleted and replaced originals cannot be restored.",
             _ => $"{_obstacle} It is unknown how many originals can be restored, and until when. This command restores "
                 + "them, if the key has the write scope and this machine's clock is not ahead of the server's:\n"
                 + FormatCommand(prefix, _started, until: null),
         });
+    }
+
+    /// <summary>Warns if the deletion of one original is known to have left nothing in the trash.</summary>
+    public async Task WarnIfLostAsync(string path)
+    {
+        if (_obstacle is not null) return;
+        var entries = await ListAsync(each => OriginalPath.Normalize(each) == OriginalPath.Normalize(path));
+        if (_obstacle is null && entries.Count == 0) Console.Error.WriteLine(NotInTrash);
     }
 
     private string Describe(List<TrashEntry> entries, long deleted, bool isComplete)

@@ -86,8 +86,8 @@ internal static class TrashRestoreCommand
                     && (name is null || call.Names.Normalize(entry.Original.Path) == name),
                 call.Cancel)
             ?? throw new RequestRejectedException(
-                $"The trash has no such entry for '{id ?? path}'. To restore a folder, end it with a slash. "
-                + "'millrace originals trash list' shows the entries.");
+                $"The trash has no such entry for '{id ?? path}'. It may have expired or been evicted. To restore a "
+                + "folder, end it with a slash. 'millrace originals trash list' shows the entries.");
     }
 
     private static async Task<int> RestoreAllAsync(OriginalsConnection call, TrashFilter filter)
@@ -162,7 +162,7 @@ internal static class TrashRestoreCommand
         Conflict => ConflictText + (filter.Since is null ? " Also specify --since." : ""),
         "storage-limit-exceeded" => "The plan's storage limit is reached. Delete originals, or ask for a higher limit.",
         "original-corrupt" => "The file is damaged. Ask the operator to restore it from a backup.",
-        SkippedEntryDto.Evicted => "The trash was full, and evicted this version early. Look for it in a backup.",
+        SkippedEntryDto.Evicted => "This version was evicted, because the trash or its disk was full. Use a backup.",
         SkippedEntryDto.Unrecorded => "The trash evicted more files up to this entry than it can name.",
         _ => $"The server rejected the entry with the error '{code}'.",
     };
