@@ -11,7 +11,7 @@ public static class ClientRequestId
     private const int LengthMax = 128;
 
     private static readonly SearchValues<char> Allowed =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.:=+/");
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.:;=+/");
 
     /// <summary>Returns the ID, or null if the header is absent or its value is not a short token.</summary>
     public static string? Read(HttpRequest request)

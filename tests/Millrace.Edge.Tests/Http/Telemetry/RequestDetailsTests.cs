@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Edge.Tests.Delivery;
 using Millrace.Edge.Tests.Dispatch;
 using Millrace.Imaging.Conversions;
@@ -80,7 +81,7 @@ public sealed class RequestDetailsTests
     }
 
     [Theory]
-    [InlineData("Root=1-67891233-abcdef_0.1", true)]
+    [InlineData("Root=1-67891233-abcdef_0.1;Self=1", true)]
     [InlineData("two words", false)]
     [InlineData("<b>", false)]
     [InlineData(null, false)]
@@ -95,6 +96,20 @@ public sealed class RequestDetailsTests
         Assert.Equal(isAccepted ? id : null, echoed?.Single());
         var line = await FindLineAsync(server, response);
         Assert.Contains($"request ID {(isAccepted ? id : "-")},", line, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("/v1/originals/none.jpg")]
+    [InlineData("/v1/sources:convert?source=original:///none.jpg")]
+    public async Task MissingOriginal_IsLoggedByTheApiToo(string url)
+    {
+        await using var server = await JobServer.StartAsync(settings: (Setting, "Failures"));
+
+        using var response = await server.GetAsync(url);
+
+        await Wait.UntilAsync(() => server.Log.All.Any(line => IsEntryOf(response, line.Text)), "it is logged");
+        var entry = server.Log.All.Single(line => IsEntryOf(response, line.Text));
+        Assert.EndsWith("source original:///none.jpg", entry.Text.TrimEnd());
     }
 
     [Fact]

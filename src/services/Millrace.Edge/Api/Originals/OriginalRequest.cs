@@ -10,6 +10,7 @@ using Microsoft.Net.Http.Headers;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Telemetry;
 
 namespace Millrace.Edge.Api.Originals;
 
@@ -26,6 +27,7 @@ internal static partial class OriginalRequest
         // The route value is unusable: Kestrel removes dot segments, and does not distinguish %2F from %252F.
         var decoded = DecodePath(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         path = decoded ?? "";
+        RequestLogData.From(context).Source = OriginalPath.SourcePrefix + path;
         var reason = decoded is null
             ? "The path is not percent-encoded UTF-8. Write a percent sign as %25."
             : OriginalPath.Check(path);
