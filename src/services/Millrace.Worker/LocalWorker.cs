@@ -22,5 +22,5 @@ public sealed class LocalWorker(
     /// <summary>
     /// The full identity. Read this property only after the pool has started, because it includes the build.
     /// </summary>
-    public WorkerIdentity Identity => new(Name, _instance, Build, pool.Concurrency) { Store = store?.Text };
+    public WorkerIdentity Identity => new(Name, _instance, Build, pool.Concurrency) { Store = store?.Latest };
 }

@@ -33,6 +33,20 @@ public sealed class WorkerStoresTests
         Assert.Null(stores.MismatchError);
     }
 
+    [Fact]
+    public async Task MismatchError_AfterTheStoreGotANewId_IsNull()
+    {
+        var identity = await CreateEdgeIdentityAsync();
+        var (store, restarted) = (new MemoryObjectStore(), StoreIdentity.CreateUnread());
+        await restarted.ReadAsync(store, new Guid(9, 9, 9, new byte[8]), TestContext.Current.CancellationToken);
+        var stores = new WorkerStores(identity, () => [restarted.Latest]);
+        Assert.NotNull(stores.MismatchError);
+
+        await identity.ReadAsync(store, Guid.Empty, TestContext.Current.CancellationToken);
+
+        Assert.Null(stores.MismatchError);
+    }
+
     private static async Task<StoreIdentity> CreateEdgeIdentityAsync()
     {
         var identity = StoreIdentity.CreateUnread();

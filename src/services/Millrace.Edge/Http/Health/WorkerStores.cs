@@ -35,8 +35,13 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
     }
 
     /// <summary>Returns whether a worker is known to have a different store or no store.</summary>
-    public bool IsMismatch(string? told) =>
-        told is not (null or StoreIdentity.Unread) && mine.Text != StoreIdentity.Unread && told != mine.Text;
+    public bool IsMismatch(string? told)
+    {
+        if (told is null or StoreIdentity.Unread || mine.Text == StoreIdentity.Unread) return false;
+
+        // The store gets a new ID if a process starts after the ID's object was deleted.
+        return told != mine.Text && told != mine.Latest;
+    }
 
     /// <summary>
     /// The result of the comparison, as reported by <c>/v1/service</c> and the <c>doctor</c> command.
