@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Millrace.Testing;
 
@@ -50,6 +51,13 @@ internal sealed partial class Member(MillraceProcess process) : IAsyncDisposable
     {
         await WaitUntilRejectedAsync(peer);
         Assert.False(await IsReadyAsync());
+    }
+
+    public async Task<HttpStatusCode> StoreOriginalAsync()
+    {
+        using var photo = new ByteArrayContent(TestFiles.Photo("exif6-seeding.jpg"));
+        using var response = await _client.PutAsync(Url + "/v1/originals/a.jpg", photo, Cancel);
+        return response.StatusCode;
     }
 
     public Task<string> GetServiceInfoAsync() => _client.GetStringAsync(Url + "/v1/service", Cancel);

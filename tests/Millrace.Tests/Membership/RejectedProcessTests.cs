@@ -134,6 +134,26 @@ public sealed class RejectedProcessTests : IClassFixture<SingleBroker>, IAsyncDi
             "the readiness check names the setting");
         Assert.False(await wrong.IsReadyAsync());
         Assert.True(await edge.IsReadyAsync());
+        if (command[0] != "edge") return;
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await wrong.StoreOriginalAsync());
+        Assert.Equal(HttpStatusCode.Created, await edge.StoreOriginalAsync());
+    }
+
+    [Fact]
+    public async Task Doctor_ForASenderWithOtherCells_Fails()
+    {
+        (string, string) store = ("Storage__Files__Folder", _files["objects"]);
+        string[] command = ["webhooks", "--open", "--brokers", Brokers];
+        var sender = await StartAsync(command, [store]);
+        await sender.WaitUntilReadyAsync();
+        Assert.Equal(0, await sender.RunDoctorAsync());
+
+        await StartAsync(command, [store, ("Queue__Rabbit__Cells", "2")]);
+
+        await Wait.UntilAsync(
+            async () => (await sender.GetServiceInfoAsync()).Contains("cellsDiffer", StringComparison.Ordinal),
+            "the sender notices the difference");
+        Assert.Equal(1, await sender.RunDoctorAsync());
     }
 
     public async ValueTask DisposeAsync()

@@ -1,3 +1,5 @@
+using Millrace.Core.Membership;
+using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Health;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Members;
@@ -14,10 +16,14 @@ internal static class Membership
         var instance = Guid.CreateVersion7(TimeProvider.System.GetUtcNow());
         builder.Services.AddRegionMembership(
             new Member(instance, role, Environment.MachineName, ObjectStores.DescribeLocation(builder.Configuration)));
+        builder.Services.AddSingleton<CellsMismatchCheck>(
+            provider => () => provider.GetRequiredService<RegionMembership>().CellsMismatch is not null);
 
         // A process without any store is meant for conversions only.
-        if (ObjectStores.IsConfigured(builder.Configuration))
-            builder.Services.AddSingleton<IReadinessCheck, MemberReadiness>();
+        if (!ObjectStores.IsConfigured(builder.Configuration)) return;
+        builder.Services.AddSingleton<IReadinessCheck, MemberReadiness>();
+        builder.Services.AddSingleton<ForeignStoreCheck>(
+            provider => new MemberReadiness(provider.GetRequiredService<RegionMembership>()).HasForeignStore);
     }
 
     private sealed class MemberReadiness(RegionMembership membership) : IReadinessCheck
@@ -26,5 +32,7 @@ internal static class Membership
 
         // A mismatch that appears later is caused by other processes, and must not remove a working edge.
         public bool IsShared => membership.HasBelonged;
+
+        public bool HasForeignStore() => membership is { StoreMismatch: not null, HasBelonged: false };
     }
 }

@@ -101,6 +101,8 @@ internal sealed class MemberDiagnostics : IDisposable
             return $"is now rejected by: {string.Join(", ", peers.EnumerateArray())}. It would not become ready after "
                 + "a restart. See its log, and correct its credentials";
         }
+        if (service.TryGetProperty("cellsDiffer", out _))
+            return "has another Queue:Rabbit:Cells than the process that its event 4142 names, so work can be stranded";
         return GetWorkerStoresState(service) == "differs"
             ? $"has workers with a different or missing object store: {StoreMismatchAdvice}"
             : null;

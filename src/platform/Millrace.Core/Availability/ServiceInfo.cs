@@ -35,6 +35,9 @@ public sealed record ServiceInfo(
         + "'ledger'. Included only if there are any.")]
     public IReadOnlyList<string>? RejectedBy { get; init; }
 
+    [Description("True if another process of the region has a different number of queue cells. Otherwise omitted.")]
+    public bool? CellsDiffer { get; init; }
+
     [Description("The certificate files that the process read at startup. Omitted if there are none.")]
     public IReadOnlyList<CertificateExpiry>? Certificates { get; init; }
 

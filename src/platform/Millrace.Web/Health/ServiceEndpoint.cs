@@ -23,11 +23,13 @@ public static class ServiceEndpoint
     {
         var counters = services.GetRequiredService<ResponseCounters>();
         var acceptance = services.GetService<ProcessAcceptance>();
+        var cellsDiffer = services.GetService<CellsMismatchCheck>();
         var certificates = services.GetServices<CertificateExpiry>().ToList();
         addStatus ??= info => info;
         return context => ApiJson.SendAsync(context, addStatus(ServiceInfo.Create(definition, counters) with
         {
             RejectedBy = acceptance?.RejectedBy is { Count: > 0 } peers ? peers : null,
+            CellsDiffer = cellsDiffer?.Invoke() == true ? true : null,
             Certificates = certificates.Count > 0 ? certificates : null,
         }));
     }

@@ -9,13 +9,21 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Jobs;
 
+/// <summary>Returns whether the edge is known to have another object store than its region.</summary>
+public delegate bool ForeignStoreCheck();
+
 /// <summary>
 /// Wraps the job endpoints with metrics and with common handling of rejections, object store outages and client
 /// disconnects.
 /// </summary>
 internal sealed partial class JobErrorHandler(
-    JobMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<JobErrorHandler> log)
+    JobMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<JobErrorHandler> log,
+    ForeignStoreCheck? hasForeignStore = null)
 {
+    // The rest of the region would never see an upload, and a read would wrongly find nothing.
+    private static readonly Problem ForeignStore = Problem.Create(
+        ProblemKinds.StoreUnavailable, "This server does not use the region's object store (event 4140 in its log).");
+
     public static Problem StoreUnavailable { get; } =
         Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = TimeSpan.FromSeconds(5) };
 
@@ -28,7 +36,7 @@ internal sealed partial class JobErrorHandler(
     {
         try
         {
-            var problem = await answer(context);
+            var problem = hasForeignStore?.Invoke() == true ? ForeignStore : await answer(context);
             if (problem is not null) problem = JobRegions.Redirect(regions, context.Request, problem);
             metrics.Completed(kind, problem?.Kind.Code);
             if (problem is not null) await RejectAsync(context, problem);
