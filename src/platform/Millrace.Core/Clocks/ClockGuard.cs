@@ -14,6 +14,9 @@ public sealed class ClockGuard(TimeProvider time, TimeSpan rest)
     private long _seenAt = time.GetTimestamp();
     private long _steadySince = time.GetTimestamp();
 
+    /// <summary>Whether <see cref="IsStable"/> has seen a jump since the guard was created.</summary>
+    public bool HasJumped { get; private set; }
+
     /// <summary>
     /// Checks whether the system clock has been stable long enough. Call this regularly, because all drift since the
     /// previous call counts as one jump.
@@ -23,7 +26,11 @@ public sealed class ClockGuard(TimeProvider time, TimeSpan rest)
         var now = time.GetUtcNow();
         var jump = now - _seen - time.GetElapsedTime(_seenAt);
         (_seen, _seenAt) = (now, time.GetTimestamp());
-        if (jump.Duration() > JumpMin) _steadySince = _seenAt;
+        if (jump.Duration() > JumpMin)
+        {
+            _steadySince = _seenAt;
+            HasJumped = true;
+        }
         return time.GetElapsedTime(_steadySince) >= rest;
     }
 }

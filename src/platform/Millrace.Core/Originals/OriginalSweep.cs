@@ -41,6 +41,10 @@ public sealed class OriginalSweep
         return true;
     }
 
+    /// <summary>Returns the time at which a cleanup last relied on the clock, or null if none has.</summary>
+    public async Task<DateTimeOffset?> FindLastRunAsync(CancellationToken cancellationToken) =>
+        (await _store.HeadAsync(OriginalKeys.Clock, cancellationToken))?.ModifiedAt;
+
     /// <summary>Removes expired files from all trashes.</summary>
     public async Task ExpireTrashAsync(CancellationToken cancellationToken)
     {

@@ -1,8 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
+using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Tests.Delivery;
 using Millrace.Edge.Tests.Http.Callers;
@@ -141,6 +143,26 @@ public sealed class TrashEndpointTests
         server.Keys.Server.Parts.Time.Shift(TimeSpan.FromDays(365));
         await server.Get<OriginalSweepService>().RunOnceAsync(TestContext.Current.CancellationToken);
         server.Keys.Server.Parts.Time.Shift(TimeSpan.FromDays(-365));
+
+        Assert.Equal(expected, await DescribeTrashAsync(server));
+    }
+
+    [Theory]
+    [InlineData(3, "")]
+    [InlineData(24 * 365, "a:1")]
+    public async Task Sweep_AfterARestart_WaitsOnlyIfTheLastCleanupIsLongAgo(int hours, string expected)
+    {
+        await using var server = await StartAsync();
+        var (time, cancel) = (server.Keys.Server.Parts.Time, TestContext.Current.CancellationToken);
+        await PostAsync(server, "configure-trash", new { keepSeconds = 3600 });
+        await server.PutAsync("a", 1);
+        await server.PutAsync("a", 2);
+        await server.Get<OriginalLibraries>().All.Single().Sweep.ExpireTrashAsync(cancel);
+
+        time.Shift(TimeSpan.FromHours(hours));
+        using var restarted = ActivatorUtilities.CreateInstance<OriginalSweepService>(server.Keys.Server.App.Services);
+        await restarted.RunOnceAsync(cancel);
+        time.Shift(TimeSpan.FromHours(-hours));
 
         Assert.Equal(expected, await DescribeTrashAsync(server));
     }

@@ -19,6 +19,9 @@ internal sealed partial class OriginalSweepService(
     ILogger<OriginalSweepService> log, IOriginalsFeed? feed = null, IdentityReader? reader = null,
     IdentityCache? identities = null) : BackgroundService
 {
+    // After a longer time without a cleanup, a process may have started with a wrong clock.
+    private static readonly TimeSpan DowntimeMax = TimeSpan.FromHours(12);
+
     private readonly ClockGuard _clock = new(time, options.Value.ClockRest);
 
     /// <summary>Runs one pass, unless another edge has started one in the current interval.</summary>
@@ -34,11 +37,16 @@ internal sealed partial class OriginalSweepService(
                 async () => isClaimed = await sweep.TryClaimAsync(options.Value.SweepInterval, cancellationToken));
             if (!isClaimed) continue;
             await TryAsync(() => EraseTenantsAsync(sweep, cancellationToken));
-            await TryWithStableClockAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
-            await TryWithStableClockAsync(() => sweep.ExpireTrashAsync(cancellationToken));
-            await TryWithStableClockAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
+            await ExpireAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
+            await ExpireAsync(() => sweep.ExpireTrashAsync(cancellationToken));
+            await ExpireAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
             await TryAsync(() => sweep.FreeSpaceAsync(options.Value.GetGarbageLimit(), cancellationToken));
             await TryAsync(() => library.Store.CompactAsync(cancellationToken));
+
+            Task ExpireAsync(Func<Task> step) => TryAsync(async () =>
+            {
+                if (await IsClockTrustedAsync(sweep, cancellationToken)) await step();
+            });
         }
     }
 
@@ -68,7 +76,13 @@ internal sealed partial class OriginalSweepService(
     }
 
     // A single server's store has the server's clock, so a clock that is a week ahead would empty every trash.
-    private Task TryWithStableClockAsync(Func<Task> step) => _clock.IsStable() ? TryAsync(step) : Task.CompletedTask;
+    private async Task<bool> IsClockTrustedAsync(OriginalSweep sweep, CancellationToken cancellationToken)
+    {
+        if (_clock.IsStable()) return true;
+        if (_clock.HasJumped) return false;
+        if (await sweep.FindLastRunAsync(cancellationToken) is not { } lastRun) return false;
+        return (time.GetUtcNow() - lastRun).Duration() < DowntimeMax;
+    }
 
     [SuppressMessage("Design", "CA1031", Justification = "Background loop: the next pass retries.")]
     private async Task TryAsync(Func<Task> step)
