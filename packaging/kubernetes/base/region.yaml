@@ -407,7 +407,6 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources: { requests: { storage: 10Gi } }
-
 ---
 # Clients can reach only port 8080 of the edges. Only workers can reach the edges' internal port, and only edges and
 # webhook senders can reach the management API. The metrics ports are open to the cluster, but no Service exposes them.
