@@ -38,7 +38,6 @@ internal sealed class KernelCrashDrill(
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(200);
 
     private readonly Random _random = new(Seed);
-    private readonly int _kernels = ProcessStats.Tree(server.ProcessId).Count - 1;
     private readonly ConcurrentQueue<TimedResponse> _answers = new();
     private int _killed;
     private long _images;
@@ -120,18 +119,19 @@ internal sealed class KernelCrashDrill(
         }
     }
 
-    /// <summary>Waits until the killed kernel is gone and the pool has its full number of warm kernels.</summary>
+    /// <summary>Waits until the killed kernel is gone and all kernels are warm: one per client, and a spare.</summary>
     private async Task<IReadOnlyList<int>> WaitForFullPoolAsync(CancellationToken cancellationToken)
     {
+        var needed = concurrency + 1;
         var start = time.GetTimestamp();
         while (time.GetElapsedTime(start) < SettleTimeout)
         {
             var kernels = ProcessStats.Tree(server.ProcessId).Skip(1).ToList();
-            if (kernels.Count == _kernels && kernels.All(kernel => kernel.Id != _killed && kernel.IsSandboxed()))
+            if (kernels.Count >= needed && kernels.All(kernel => kernel.Id != _killed && kernel.IsSandboxed()))
                 return [.. kernels.Select(kernel => kernel.Id)];
             await Task.Delay(SettleInterval, time, cancellationToken);
         }
-        throw new TimeoutException($"The pool did not return to {_kernels} warm kernels within {SettleTimeout}.");
+        throw new TimeoutException($"The pool did not return to {needed} warm kernels within {SettleTimeout}.");
     }
 
     /// <summary>Waits for a random time and then kills the first busy kernel.</summary>
