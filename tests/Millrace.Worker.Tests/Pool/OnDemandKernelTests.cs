@@ -44,7 +44,7 @@ public sealed class OnDemandKernelTests
 
         for (var round = 0; round < 2; round++)
         {
-            while (running.Pool.ProcessIds.Count <= running.Pool.Concurrency) await ConvertBurstAsync(running);
+            await Wait.UntilAsync(() => GrowsAsync(running), "a burst grows the pool to its maximum");
             var grown = running.Pool.ProcessIds;
 
             await Wait.UntilAsync(() => grown.Count(IsRunning) <= IdleKernels);
@@ -107,6 +107,12 @@ public sealed class OnDemandKernelTests
     }
 
     private static bool IsRunning(int id) => Directory.Exists($"/proc/{id}");
+
+    private static async Task<bool> GrowsAsync(RunningPool running)
+    {
+        await ConvertBurstAsync(running);
+        return running.Pool.ProcessIds.Count > running.Pool.Concurrency;
+    }
 
     private static async Task ConvertBurstAsync(RunningPool running) => Assert.All(
         await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => running.ConvertAsync(Good))),
