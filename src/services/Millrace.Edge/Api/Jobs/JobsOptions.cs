@@ -50,8 +50,7 @@ public sealed record JobsOptions
 
     /// <summary>
     /// Timeout for storing and enqueuing a job after its image has been received. On timeout, the request fails with
-    /// 503. The maximum is below the 60 s after which a retry with the same idempotency key takes over. Range: 100 ms
-    /// to 45 s. Default: 20 s.
+    /// 503. Range: 100 ms to 45 s. Default: 20 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:00:45")]
     public TimeSpan AcceptTimeout { get; init; } = TimeSpan.FromSeconds(20);
