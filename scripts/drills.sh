@@ -21,6 +21,7 @@ cluster() {
 simulate() {
   need_dotnet
   dotnet build tests/Millrace.Simulation -v quiet -nologo -clp:ErrorsOnly >&2
+  # Fully optimized code is a quarter faster than the precompiled code.
   DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 exec artifacts/bin/Millrace.Simulation/debug/Millrace.Simulation "$@"
 }
 

@@ -7,6 +7,9 @@ namespace Millrace.Billing;
 /// A subdirectory of <see cref="BillingOptions.WorkFolder"/> that one command has locked for its temporary files. A
 /// later command takes over the directory and its downloads, so there are only as many as have run concurrently.
 /// </summary>
+/// <remarks>
+/// One lock for the whole work directory would make commands wait for the billing service.
+/// </remarks>
 internal sealed class RunDirectory : IDisposable
 {
     private const string Prefix = "run-";

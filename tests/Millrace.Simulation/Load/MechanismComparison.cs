@@ -5,6 +5,11 @@ namespace Millrace.Simulation.Load;
 /// <summary>
 /// Measures what each mechanism for late tickets and slow workers adds to the others, by switching it off under faults.
 /// </summary>
+/// <remarks>
+/// The simulated queue has neither prefetch nor replicas, so two mechanisms need real processes. To measure the return
+/// of prefetched tickets, disable TicketReturner and stop the kernels of one worker. To measure a consumer's change of
+/// node, set Queue:Rabbit:SilenceMax and ActiveSilenceMax to one hour, and run the drill disk-failing.
+/// </remarks>
 internal static class MechanismComparison
 {
     private const int Tenants = 100;

@@ -6,6 +6,10 @@ using Millrace.Harness.Running;
 namespace Millrace.ClusterChecks.Checks.Fleet;
 
 /// <summary>The edges and workers of the fleet, running with the shipped settings. Disposing it kills them.</summary>
+/// <remarks>
+/// The edges share a Linux session, so that their cost per request does not depend on their number. They must therefore
+/// be warmed up one at a time.
+/// </remarks>
 /// <param name="region">Provides the brokers, the stores and management.</param>
 internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : IAsyncDisposable
 {

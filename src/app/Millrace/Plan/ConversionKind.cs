@@ -1,6 +1,10 @@
 namespace Millrace.Plan;
 
 /// <summary>A typical conversion of a JPEG photo, with its cost on the project's benchmark machine.</summary>
+/// <remarks>
+/// The costs are from <c>./dev bench encoders --photos 12</c>, at the default quality and effort. An effort of 5 for
+/// WebP, or 1 for AVIF, takes 2.5 to 4 times as long.
+/// </remarks>
 /// <param name="Format">The output format.</param>
 /// <param name="Width">The output width in pixels.</param>
 /// <param name="KernelMs">CPU time of a kernel.</param>

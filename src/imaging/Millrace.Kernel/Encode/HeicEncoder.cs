@@ -7,6 +7,9 @@ using static Millrace.Kernel.Decode.HeifLibrary;
 namespace Millrace.Kernel.Encode;
 
 /// <summary>Encodes HEIC on a single thread with the system's libheif, version 1.15 or later (heif.h).</summary>
+/// <remarks>
+/// It must run once before the sandbox is enabled, because x265 inspects the processor on first use.
+/// </remarks>
 internal static unsafe partial class HeicEncoder
 {
     private const int Bits = 8;

@@ -6,6 +6,9 @@ using static Millrace.Kernel.Decode.JxlLibrary;
 namespace Millrace.Kernel.Encode;
 
 /// <summary>Encodes JPEG XL on a single thread with the system's libjxl, version 0.7 or later (jxl/encode.h).</summary>
+/// <remarks>
+/// It must run once before the sandbox is enabled, because libjxl inspects the processor on first use.
+/// </remarks>
 internal static unsafe partial class JxlEncoder
 {
     private const int NeedOutput = 2;

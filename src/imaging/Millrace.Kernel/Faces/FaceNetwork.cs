@@ -6,6 +6,10 @@ namespace Millrace.Kernel.Faces;
 /// Runs the BlazeFace model from its TensorFlow Lite file, which packaging/face-model pins by its hash. Only the
 /// operations and options of that file are implemented. The network is convolutional, so it accepts any image size.
 /// </summary>
+/// <remarks>
+/// Each convolution includes the depthwise filter before it and the addition and ReLU after it, and works on a few rows
+/// at a time. As separate passes over memory, these operations take about twice as long.
+/// </remarks>
 internal sealed class FaceNetwork
 {
     /// <summary>The dimensions of the input must be multiples of this number.</summary>

@@ -7,6 +7,9 @@ namespace Millrace.Core.Jobs;
 /// <summary>
 /// The final outcome of a durable job. Written with a create-only put, so each job has one immutable outcome.
 /// </summary>
+/// <remarks>
+/// It stores the kernel's error, which the edge translates, so workers need no knowledge of HTTP.
+/// </remarks>
 public sealed record JobOutcome
 {
     public required Guid Id { get; init; }

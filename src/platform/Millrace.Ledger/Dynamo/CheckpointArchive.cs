@@ -7,6 +7,9 @@ namespace Millrace.Ledger.Dynamo;
 /// Moves the checkpoints of ended epochs to a partition that is sorted by time. Every usage query reads the partition
 /// of the current checkpoints, which would otherwise grow with each restart.
 /// </summary>
+/// <remarks>
+/// Release 0.4 does not read that partition.
+/// </remarks>
 internal sealed class CheckpointArchive(DynamoReader reader, DynamoWriter writer)
 {
     // How long a final checkpoint stays in place. It rejects delayed earlier checkpoints, which would reopen the epoch.

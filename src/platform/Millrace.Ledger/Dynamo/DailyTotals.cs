@@ -10,6 +10,10 @@ namespace Millrace.Ledger.Dynamo;
 /// watermark before it reads rows, and a writer reads the watermark after it has stored rows. So either the update sees
 /// the row, or the writer resets the index item, which discards the totals and fails the update's conditional write.
 /// </summary>
+/// <remarks>
+/// The totals cost one read of every row, one query per batch, and one query and one write per active tenant and hour.
+/// Recorders of release 0.3 and earlier reset nothing, so no totals are computed while one of them runs.
+/// </remarks>
 internal sealed class DailyTotals(
     DynamoReader reader, DynamoWriter writer, CheckpointArchive archive, DynamoLedgerOptions options)
 {

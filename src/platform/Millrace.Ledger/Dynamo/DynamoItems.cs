@@ -9,6 +9,25 @@ namespace Millrace.Ledger.Dynamo;
 /// Maps usage rows, epoch checkpoints and the daily tenant index to and from DynamoDB items. The partition key
 /// <c>pk</c> and the sort key <c>sk</c> are both strings.
 /// </summary>
+/// <remarks>
+/// <code>
+/// Item                    pk                    sk
+/// Sum                     u#{tenant}#{yyyyMMdd} {HHmm}#s#{recorder}#{epoch}#{first sequence, 12 digits}#{lane}#{class}
+/// Job                     u#{tenant}#{yyyyMMdd} {HHmm}#j#{job ID}
+/// Epoch checkpoint        e                     {recorder}#{epoch}
+/// Archived checkpoint     f                     {yyyyMMddHHmm of its end}#{recorder}#{epoch}
+/// Tenant active on a day  t#{yyyyMMdd}#{shard}  {tenant}
+/// Watermark of the totals w                     {shard}
+///
+/// Attribute  Meaning
+/// a, b       Responses and billable results
+/// i, o, p    Bytes in, bytes out and pixels
+/// l, c       Lane and usage class, as numbers
+/// r, n, s    A checkpoint's recorder, epoch and start time
+/// d, t, f    A checkpoint's delivered count, the time up to which it is complete, and whether the epoch has ended
+/// z, g       A day's totals, and their number of legacy records
+/// </code>
+/// </remarks>
 internal static partial class DynamoItems
 {
     public const string Partition = "pk";

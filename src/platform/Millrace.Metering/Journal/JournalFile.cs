@@ -10,6 +10,9 @@ namespace Millrace.Metering.Journal;
 /// followed by frames and zero padding. The file is preallocated and memory-mapped, so a record reaches the operating
 /// system without write(2), which can block on file system commits. One thread writes at a time while another flushes.
 /// </summary>
+/// <remarks>
+/// The header has the text MRUSAGE1, the epoch, the first sequence number and a checksum. Numbers are little-endian.
+/// </remarks>
 internal sealed unsafe class JournalFile : IDisposable
 {
     /// <summary>The file name extension. The base name is the file number.</summary>

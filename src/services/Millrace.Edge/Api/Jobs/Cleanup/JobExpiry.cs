@@ -8,6 +8,10 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>Performs the cleanup action that <see cref="JobSweepPolicy"/> selects for a job. Thread-safe.</summary>
+/// <remarks>
+/// Cleaning up a job with one result costs three reads and five deletes. Delete jobs concurrently, because concurrent
+/// deletes share a disk sync in the local store.
+/// </remarks>
 internal sealed partial class JobExpiry(
     IObjectStore store, JobRepository objects, ITicketQueue queue, JobMetrics metrics, IOptions<JobsOptions> options,
     TimeProvider time, ILogger<JobExpiry> log)
