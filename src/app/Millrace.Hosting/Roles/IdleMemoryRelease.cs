@@ -19,7 +19,7 @@ internal sealed partial class IdleMemoryRelease(TimeProvider time) : BackgroundS
         {
             if (!trigger.IsDue(GC.GetTotalAllocatedBytes(), Environment.WorkingSet)) continue;
             ImageBuffers.Clear();
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            ImageBuffers.Collect();
             _ = malloc_trim(0);
             trigger.RecordRelease(Environment.WorkingSet);
         }

@@ -13,16 +13,21 @@ public static class ImageBuffers
 
     private const int ArraysPerProcessorMax = 32;
 
+    private static readonly long AvailableBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    private static readonly HeapWatch Heap = new(AvailableBytes, () => GC.GetTotalMemory(forceFullCollection: false));
+
     // The arrays of all sizes add up to twice the largest, so a full pool has at most a sixteenth of the memory.
     private static readonly int ArraysPerSize = (int)Math.Clamp(
-        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (32 * PooledBytesMax),
-        1, ArraysPerProcessorMax * Environment.ProcessorCount);
+        AvailableBytes / (32 * PooledBytesMax), 1, ArraysPerProcessorMax * Environment.ProcessorCount);
 
     private static volatile ArrayPool<byte> Pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
 
     /// <summary>Returns an array with at least the given length and undefined content.</summary>
-    public static byte[] Rent(int length) =>
-        length <= PooledBytesMax ? Pool.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+    public static byte[] Rent(int length)
+    {
+        if (Heap.IsCollectionDue(length)) Collect();
+        return length <= PooledBytesMax ? Pool.Rent(length) : GC.AllocateUninitializedArray<byte>(length);
+    }
 
     /// <summary>Takes back an array from <see cref="Rent"/>. The caller must not use the array afterward.</summary>
     public static void Return(byte[] array)
@@ -32,4 +37,8 @@ public static class ImageBuffers
 
     /// <summary>Leaves the free arrays to the garbage collector. Rented arrays can still be returned.</summary>
     public static void Clear() => Pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
+
+    /// <summary>Returns the memory of all garbage to the operating system. This pauses all requests.</summary>
+    public static void Collect() =>
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 }
