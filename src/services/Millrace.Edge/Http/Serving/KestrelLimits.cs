@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
@@ -10,7 +11,7 @@ namespace Millrace.Edge.Http.Serving;
 /// Sets Kestrel's request size limits. <see cref="WebComposition"/> sets the timeouts and connection limits.
 /// </summary>
 internal sealed class KestrelLimits(IOptions<ServingOptions> options, ImageLimits images)
-    : IConfigureOptions<KestrelServerOptions>
+    : IConfigureOptions<KestrelServerOptions>, IConfigureOptions<SocketTransportOptions>
 {
     /// <summary>The longest image URL, plus space for the method, path prefix and HTTP version.</summary>
     private const int RequestLineBytesMax = ImageUrlReader.LengthMax + 1024;
@@ -29,4 +30,6 @@ internal sealed class KestrelLimits(IOptions<ServingOptions> options, ImageLimit
         limits.MaxRequestBufferSize = ReadAheadBytesMax;
         limits.MaxRequestBodySize = UploadLimits.FramedBytesMax(images);
     }
+
+    public void Configure(SocketTransportOptions sockets) => sockets.MaxReadBufferSize = ReadAheadBytesMax;
 }
