@@ -10,8 +10,8 @@ public sealed class PoolSizingTests
     private const long MiB = 1 << 20;
 
     [Theory]
-    [InlineData(16, 256, 2)]
-    [InlineData(32, 512, 4)]
+    [InlineData(16, 256, 1)]
+    [InlineData(32, 512, 3)]
     [InlineData(2, 128, 1)]
     [InlineData(2, 512, 3)]
     [InlineData(32, 8192, 33)]

@@ -33,7 +33,7 @@ public sealed record KernelPoolOptions
     /// <summary>
     /// Number of images converted concurrently. The <c>--kernels</c> option overrides this setting. If it is set, all
     /// kernels start with the service and keep running. Range: 1 to 1,024. Default: kernels start on demand, up to the
-    /// number of processors plus one, one per 64 MiB of <see cref="TotalMemoryBytesMax"/>, and what the limit on tasks
+    /// number of processors plus one, one per 80 MiB of <see cref="TotalMemoryBytesMax"/>, and what the limit on tasks
     /// allows.
     /// </summary>
     [Range(1, 1024)] public int? Kernels { get; init; }

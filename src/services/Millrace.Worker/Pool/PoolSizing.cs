@@ -9,7 +9,7 @@ internal static class PoolSizing
     private const long MiB = 1 << 20;
 
     // A kernel that converts ordinary photos, including its share of the server's buffers.
-    private const long BusyKernelBytes = 64 * MiB;
+    private const long BusyKernelBytes = 80 * MiB;
 
     // The private memory of idle processes. Linux can evict their mapped libraries.
     private const long IdleKernelBytes = 12 * MiB;

@@ -23,7 +23,10 @@ public sealed class AdmissionSizingTests
     }
 
     [Theory]
-    [InlineData(128, 1_000, 256, 64)]
+    [InlineData(96, 1, 32, 33)]
+    [InlineData(192, 1, 64, 33)]
+    [InlineData(384, 1_000, 384, 96)]
+    [InlineData(768, 3, 256, 192)]
     [InlineData(1_024, 3, 256, 256)]
     [InlineData(1_024, 1_000, 1_024, 256)]
     [InlineData(16_384, 3, 256, 512)]

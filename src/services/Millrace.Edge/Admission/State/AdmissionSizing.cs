@@ -5,9 +5,6 @@ namespace Millrace.Edge.Admission.State;
 /// <param name="ConnectionsMax">The maximum number of client connections.</param>
 public sealed record AdmissionSizing(long MemoryBytes, int ConnectionsMax)
 {
-    /// <summary>The request limit of an edge with few workers.</summary>
-    public const int RequestsMin = 256;
-
     /// <summary>The fraction of the edge's memory that request bodies may use.</summary>
     public const double MemoryShare = 0.25;
 
@@ -16,7 +13,17 @@ public sealed record AdmissionSizing(long MemoryBytes, int ConnectionsMax)
 
     // The byte limit allows for bodies that are much larger than the typical one.
     private const long BytesPerRequest = 2 << 20;
-    private const long BytesMin = 64 << 20;
+
+    // The largest source image and a small watermark.
+    private const long BytesMin = 33 << 20;
+
+    // What a single server needs for itself and one kernel.
+    private const long ReservedBytes = 160 << 20;
+
+    // The request limit of an edge with few workers, if each of those requests leaves it this much memory. Besides its
+    // body, a request needs socket buffers and a result, and the kernels may share the memory.
+    private const int FewWorkersRequests = 256;
+    private const long MemoryPerRequest = 3 << 20;
 
     // Some connections must remain for cache hits and for the responses that reject a request.
     private const double ConnectionShare = 0.75;
@@ -36,7 +43,11 @@ public sealed record AdmissionSizing(long MemoryBytes, int ConnectionsMax)
     /// <summary>The number of kernels that the operator has set for this edge, or null to use the workers'.</summary>
     public int? Lanes { get; init; }
 
-    private long BodyBytesMax => Math.Max(BytesMin, (long)(MemoryBytes * MemoryShare));
+    private int RequestsMin => (int)Math.Clamp(MemoryBytes / MemoryPerRequest, 1, FewWorkersRequests);
+
+    private long SpareBytes => Math.Min((long)(MemoryBytes * MemoryShare), MemoryBytes - ReservedBytes);
+
+    private long BodyBytesMax => Math.Max(BytesMin, SpareBytes);
 
     /// <summary>The highest derived request limit that the edge's memory and connections allow.</summary>
     public int RequestsCeiling => (int)Math.Max(
