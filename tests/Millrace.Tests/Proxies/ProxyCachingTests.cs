@@ -9,6 +9,9 @@ public sealed class ProxyCachingTests(ImageService images) : IClassFixture<Image
     private static readonly (string Accept, string Type)[] Variants =
         [("*/*", "image/jpeg"), ("image/webp,*/*", "image/webp"), ("image/avif,image/webp,*/*;q=0.8", "image/avif")];
 
+    private static readonly string[] ApiPaths =
+        ["/v1/service", "/V1/service", "/%761/service", "/v%31/service", "/docs", "/docs?x", "/openapi/v1.json"];
+
     public static TheoryData<ProxySample> Samples => [ProxySample.CachingNginx, ProxySample.CachingVarnish];
 
     [Theory]
@@ -19,27 +22,32 @@ public sealed class ProxyCachingTests(ImageService images) : IClassFixture<Image
         var (path, other) = (images.AddImage("purged.jpg"), images.AddImage("other.jpg"));
         await proxy.GetAsync(other);
         await AssertVariantsAsync(proxy, path, "MISS");
-        await AssertVariantsAsync(proxy, path + "?ignored", "HIT");
+        await AssertVariantsAsync(proxy, path + "?v=2", "MISS");
+        await AssertVariantsAsync(proxy, path, "HIT");
+        await AssertVariantsAsync(proxy, path + "?v=2", "HIT");
 
         await proxy.PurgeAsync(path);
 
         await AssertVariantsAsync(proxy, path, "MISS");
+        await AssertVariantsAsync(proxy, path + "?v=2", "MISS");
         Assert.Equal("HIT", (await proxy.GetAsync(other)).Cache);
     }
 
     [Theory]
     [MemberData(nameof(Samples))]
-    public async Task Get_NextJsUrls_AreCachedByTheirQuery(ProxySample sample)
+    public async Task Purge_OfAPathOrAUrl_KeepsThoseThatOnlyStartAlike(ProxySample sample)
     {
         await using var proxy = await Proxy.StartAsync(sample, images);
-        images.AddImage("next.jpg");
+        proxy.Upstream.Override = context => context.Response.Headers.CacheControl = "public, max-age=3600";
+        string[] targets = ["/a+(1).jpg?w=3", "/a+(1).jpg2?w=3", "/b.jpg?w=30", "/b.jpg?w=3"];
+        foreach (var target in targets) await proxy.GetAsync(target);
 
-        var small = await proxy.GetAsync("/_next/image?url=%2Fnext.jpg&w=32&q=75");
-        var large = await proxy.GetAsync("/_next/image?url=%2Fnext.jpg&w=256&q=75");
-        var again = await proxy.GetAsync("/_next/image?url=%2Fnext.jpg&w=32&q=75");
+        await proxy.PurgeAsync("/a+(1).jpg");
+        await proxy.PurgeAsync("/b.jpg?w=3");
 
-        Assert.Equal((200, "MISS", "HIT"), (large.Status, large.Cache, again.Cache));
-        Assert.True(small.Length < large.Length);
+        var outcomes = new List<string?>();
+        foreach (var target in targets) outcomes.Add((await proxy.GetAsync(target)).Cache);
+        Assert.Equal(["MISS", "HIT", "HIT", "MISS"], outcomes);
     }
 
     [Theory]
@@ -51,8 +59,7 @@ public sealed class ProxyCachingTests(ImageService images) : IClassFixture<Image
         await proxy.GetAsync(path);
 
         Assert.InRange((await proxy.SendAsync(new HttpMethod("PURGE"), path)).Status, 403, 405);
-        foreach (var api in new[] { "/v1/service", "/V1/service", "/%761/service", "/docs", "/openapi/v1.json" })
-            Assert.Equal(404, (await proxy.GetAsync(api)).Status);
+        foreach (var api in ApiPaths) Assert.Equal(404, (await proxy.GetAsync(api)).Status);
 
         Assert.Equal("HIT", (await proxy.GetAsync(path, ("Cookie", "session=1"))).Cache);
         Assert.Single(proxy.Upstream.Requests);

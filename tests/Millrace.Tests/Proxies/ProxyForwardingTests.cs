@@ -12,6 +12,13 @@ public sealed class ProxyForwardingTests(ImageService images) : IClassFixture<Im
         "/health", "/Health/Ready", "/%68ealth/live", "/health///../../ready",
     ];
 
+    // Each of these has a part that resembles a private path.
+    private static readonly string[] ImageTargets =
+    [
+        "/https%3A%2F%2Fexample.com%2Fa%2520b.jpg?w=3", "/Ja5GrAnQLr2xOJmvBHGOUWyVOzY%3D/300x200/a.jpg",
+        "/a.jpg?auto=format%2Ccompress&txt=%41", "/a.jpg?mark=/x/../metrics", "/metrics.png?w=3&h=2&w=1",
+    ];
+
     public static TheoryData<ProxySample> Samples => [.. Enum.GetValues<ProxySample>()];
 
     [Fact]
@@ -54,6 +61,17 @@ public sealed class ProxyForwardingTests(ImageService images) : IClassFixture<Im
         Assert.Equal(403, (await proxy.GetAsync("/healthy/plain/local:///a.jpg")).Status);
 
         Assert.Equal(paths, proxy.Upstream.Requests.Take(2).Select(request => request.Target));
+    }
+
+    [Theory]
+    [MemberData(nameof(Samples))]
+    public async Task Get_WithEscapesOrAQuery_ForwardsTheTargetUnchanged(ProxySample sample)
+    {
+        await using var proxy = await Proxy.StartAsync(sample, images);
+
+        foreach (var target in ImageTargets) await proxy.GetAsync(target);
+
+        Assert.Equal(ImageTargets, proxy.Upstream.Requests.Select(request => request.Target));
     }
 
     [Theory]

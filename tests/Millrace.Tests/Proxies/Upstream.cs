@@ -43,6 +43,9 @@ internal sealed class Upstream : IAsyncDisposable
     /// <summary>If set, replaces the Cache-Control header of successful responses.</summary>
     public string? CacheControl { get; set; }
 
+    /// <summary>Precedes each relayed target, so that a proxy can serve any mount at its root.</summary>
+    public string PathPrefix { get; set; } = "";
+
     public static async Task<Upstream> StartAsync(Uri service)
     {
         var upstream = new Upstream(service);
@@ -77,7 +80,7 @@ internal sealed class Upstream : IAsyncDisposable
 
     private async Task RelayAsync(HttpContext context, string target)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, ExactUrl(_service, target));
+        using var request = new HttpRequestMessage(HttpMethod.Get, ExactUrl(_service, PathPrefix + target));
         foreach (var name in RequestHeaders.Where(context.Request.Headers.ContainsKey))
             request.Headers.TryAddWithoutValidation(name, context.Request.Headers[name].ToString());
         using var response = await _client.SendAsync(request, context.RequestAborted);
