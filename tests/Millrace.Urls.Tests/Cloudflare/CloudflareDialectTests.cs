@@ -47,6 +47,20 @@ public sealed class CloudflareDialectTests
     }
 
     [Theory]
+    [InlineData("width=,height=,quality=85", "quality=85", "width= height=")]
+    [InlineData("w=9,w=,fit=,format=,background=", "w=9", "w= fit= format= background=")]
+    [InlineData("w=(m=auto,dt=)", "w=auto", "width=auto")]
+    public void Parse_WithEmptyValues_TreatsTheOptionsAsUnset(string options, string same, string ignored)
+    {
+        var rules = DialectTesting.Local with { MountOptions = new(["width", "quality=85"]) };
+
+        var url = Dialect.ReadImage($"{Prefix}{options}/a.jpg", rules);
+
+        Assert.Equal(Dialect.ReadImage($"{Prefix}{same}/a.jpg").Transform, url.Transform);
+        Assert.Equal(ignored.Split(' '), url.IgnoredOptions);
+    }
+
+    [Theory]
     [InlineData("f=auto", "image/webp", "format=webp&quality=85&or-source=true")]
     [InlineData("f=auto", "*/*", "format=jpeg&quality=85&progressive=true&or-source=true")]
     [InlineData("q=low", "image/webp", "format=jpeg&quality=50&progressive=true&or-source=true")]

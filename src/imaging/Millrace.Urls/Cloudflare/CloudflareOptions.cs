@@ -3,7 +3,7 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Urls.Cloudflare;
 
 /// <summary>
-/// Parses the options of a Cloudflare URL. An invalid value is an error, but an unknown option is ignored.
+/// Parses the options of a Cloudflare URL. An invalid value is an error, but an unknown or empty option is ignored.
 /// </summary>
 internal static class CloudflareOptions
 {
@@ -70,11 +70,12 @@ internal static class CloudflareOptions
     public static ImageUrlError? Read(string text, CloudflareDraft draft, OptionAllowList? allowed)
     {
         var items = CloudflareOptionList.Split(text).Take(OptionsMax + 1).ToList();
-        if (items.Count is 0 or > OptionsMax || items.Exists(item => item.Value.Length == 0))
+        if (items.Count is 0 or > OptionsMax || items.Exists(item => item.Value is null))
             return ImageUrlError.Create("options", text, $"1 to {OptionsMax} NAME=VALUE pairs, separated by commas");
         foreach (var (name, value) in items)
         {
-            if (!Options.TryGetValue(ExpandAlias(name), out var option)) draft.Ignored.Add($"{name}={value}");
+            if (string.IsNullOrEmpty(value)) draft.Ignored.Add($"{name}=");
+            else if (!Options.TryGetValue(ExpandAlias(name), out var option)) draft.Ignored.Add($"{name}={value}");
             else if (allowed?.Check(ExpandAlias(name), value, name) is { } unlisted) return unlisted;
             else if (IsPlaceholder(ExpandAlias(name), value)) draft.Ignored.Add($"{name}={value}");
             else if (!option.Read(value, draft)) return ImageUrlError.Create(name, value, option.Allowed);
