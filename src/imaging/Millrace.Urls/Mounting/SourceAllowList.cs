@@ -14,7 +14,7 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList
 
     private readonly SourcePattern[] _patterns =
     [
-        .. allowed.SelectMany(ExpandHostPattern)
+        .. allowed.Select(LocalUrl.RemoveDotSegments).SelectMany(ExpandHostPattern)
             .Select(text => new SourcePattern(WebUrl.IsWeb(text) ? WebUrl.Escape(text) : text)),
     ];
 
@@ -29,8 +29,12 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList
         WebUrl.HasParentSegment(url.AbsolutePath) ? url.GetLeftPart(UriPartial.Authority) + "/" : url.AbsoluteUri);
 
     /// <summary>Whether an image in the server's own stores may be read.</summary>
-    public bool Allows(string source) =>
-        !source.Split('/').Any(segment => segment is "." or "..") && IsListed(source) && IsListedWithoutQuery(source);
+    public bool Allows(string source)
+    {
+        source = LocalUrl.RemoveDotSegments(source);
+        if (source.Split('/').Any(segment => segment is "." or "..")) return false;
+        return IsListed(source) && IsListedWithoutQuery(source);
+    }
 
     /// <summary>Whether a source of any kind may be used.</summary>
     public bool AllowsSource(string source) => WebUrl.IsWeb(source)
@@ -47,7 +51,7 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList
     private static string Normalize(string source) =>
         WebUrl.IsWeb(source) && Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url)
             ? url.AbsoluteUri
-            : source;
+            : LocalUrl.RemoveDotSegments(source);
 
     // https://example.com matches that host on any port, but not https://example.com.other.org.
     private static string[] ExpandHostPattern(string text)

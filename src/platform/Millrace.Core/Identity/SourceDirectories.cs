@@ -1,3 +1,5 @@
+using Millrace.Imaging.Dialects;
+
 namespace Millrace.Core.Identity;
 
 /// <summary>
@@ -23,8 +25,11 @@ public static class SourceDirectories
     /// <summary>Returns the directory that contains a source image, or null if none does.</summary>
     /// <param name="folders">Valid directory URLs.</param>
     /// <param name="source">The decoded source URL.</param>
-    public static string? Find(IReadOnlyList<string>? folders, string source) => folders?.FirstOrDefault(
-        folder => StartsWith(source, folder) && HasSafeSegments(source[folder.Length..]));
+    public static string? Find(IReadOnlyList<string>? folders, string source)
+    {
+        var url = LocalUrl.RemoveDotSegments(source);
+        return folders?.FirstOrDefault(folder => StartsWith(url, folder) && HasSafeSegments(url[folder.Length..]));
+    }
 
     private static bool StartsWith(string text, string begin) => text.StartsWith(begin, StringComparison.Ordinal);
 

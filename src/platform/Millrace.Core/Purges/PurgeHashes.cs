@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Core.Purges;
 
@@ -10,7 +11,6 @@ namespace Millrace.Core.Purges;
 /// </summary>
 public static class PurgeHashes
 {
-    private const string LocalScheme = "local://";
     private const int DecodingRoundsMax = 3;
 
     public static ulong HashTenant(string tenant) => Hash("tenant", tenant);
@@ -27,8 +27,8 @@ public static class PurgeHashes
     {
         for (var round = 0; round < DecodingRoundsMax && source.Contains('%'); round++)
             source = Uri.UnescapeDataString(source);
-        if (source.StartsWith(LocalScheme, StringComparison.Ordinal))
-            return LocalScheme + "/" + source[LocalScheme.Length..].TrimStart('/');
+        if (source.StartsWith(LocalUrl.Scheme, StringComparison.Ordinal))
+            return LocalUrl.Scheme + "/" + LocalUrl.RemoveDotSegments(source)[LocalUrl.Scheme.Length..].TrimStart('/');
         var host = source.IndexOf("://", StringComparison.Ordinal);
         var path = host < 0 ? -1 : source.IndexOf('/', host + 3);
         return path < 0 ? source : source[..path].ToLowerInvariant() + source[path..];
