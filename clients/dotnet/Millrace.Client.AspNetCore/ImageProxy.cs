@@ -40,14 +40,14 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
 
     public async Task ForwardAsync(HttpContext context)
     {
-        var (response, privateCaching) = (context.Response, GetPrivateCaching(context));
+        var (response, siteRules) = (context.Response, PrivateCaching.GetSiteRules(context));
         foreach (var name in FileHeaders) response.Headers.Remove(name);
         try
         {
             using var request = CreateRequest(context.Request);
             using var result = await http.SendAsync(
                 request, HttpCompletionOption.ResponseHeadersRead, context.RequestAborted);
-            if (IsImage(result)) await CopyAsync(result, context, privateCaching);
+            if (IsImage(result)) await CopyAsync(result, context, siteRules);
             else await ReportAsync(result, context);
         }
         catch (Exception exception)
@@ -61,17 +61,6 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
     private static bool IsImage(HttpResponseMessage result) => result.StatusCode == HttpStatusCode.NotModified
         || (result.StatusCode == HttpStatusCode.OK
             && result.Content.Headers.ContentType?.MediaType?.StartsWith("image/", StringComparison.Ordinal) == true);
-
-    // A shared cache must not store an image that may have been served because of who the visitor is.
-    private static string? GetPrivateCaching(HttpContext context)
-    {
-        var own = context.Response.GetTypedHeaders().CacheControl;
-        if (own is { Private: true } or { NoStore: true }) return own.ToString();
-        return context.User.Identities.Any(identity => identity.IsAuthenticated)
-            || context.Request.Headers.Authorization.Count > 0
-                ? "private, no-cache"
-                : null;
-    }
 
     // The path is the decoded one that the site has authorized, so a percent sign in it must be escaped again.
     private HttpRequestMessage CreateRequest(HttpRequest visitor)
@@ -88,7 +77,8 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
         return request;
     }
 
-    private static async Task CopyAsync(HttpResponseMessage result, HttpContext context, string? privateCaching)
+    private static async Task CopyAsync(
+        HttpResponseMessage result, HttpContext context, CacheControlHeaderValue? siteRules)
     {
         var response = context.Response;
         response.StatusCode = (int)result.StatusCode;
@@ -97,7 +87,11 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
             if (ResponseHeaders.Contains(name, StringComparer.OrdinalIgnoreCase))
                 response.Headers.Append(name, values.ToString());
         }
-        if (privateCaching is not null) response.Headers.CacheControl = privateCaching;
+        if (siteRules is not null)
+        {
+            var headers = response.GetTypedHeaders();
+            headers.CacheControl = PrivateCaching.Combine(siteRules, headers.CacheControl);
+        }
         await result.Content.CopyToAsync(response.Body, context.RequestAborted);
     }
 

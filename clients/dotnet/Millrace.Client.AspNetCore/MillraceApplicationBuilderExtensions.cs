@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,7 +16,7 @@ public static class MillraceApplicationBuilderExtensions
 
     /// <summary>
     /// Sends requests such as <c>/media/photo.jpg?width=300</c> to Millrace, if the rest of the pipeline would serve
-    /// that file to the visitor. Call this method before <c>UseStaticFiles</c>.
+    /// that file to the visitor. Call this method before <c>UseStaticFiles</c>, <c>UseRouting</c> and any cache.
     /// </summary>
     /// <param name="app">The site's pipeline.</param>
     /// <param name="url">Where Millrace serves the <c>imagesharp</c> dialect, with any tenant or path prefix.</param>
@@ -38,8 +39,12 @@ public static class MillraceApplicationBuilderExtensions
         { Timeout = options.Timeout };
         if (options.Secret is { Length: > 0 } secret) http.DefaultRequestHeaders.Authorization = new("Bearer", secret);
         var services = app.ApplicationServices;
-        services.GetService<IHostApplicationLifetime>()?.ApplicationStopped.Register(http.Dispose);
+        var stopped = services.GetService<IHostApplicationLifetime>()?.ApplicationStopped;
+        stopped?.Register(http.Dispose);
         var proxy = new ImageProxy(http, server, services.GetRequiredService<ILogger<ImageProxy>>());
-        return app.Use(next => new MillraceMiddleware(next, proxy, [.. options.ExternalPaths]).InvokeAsync);
+        var order = new PipelineOrder(
+            MillraceMiddleware.IsImageRequest, services.GetRequiredService<ILogger<PipelineOrder>>());
+        if (services.GetService<DiagnosticListener>() is { } host) stopped?.Register(order.Watch(host).Dispose);
+        return app.Use(next => new MillraceMiddleware(next, proxy, order, [.. options.ExternalPaths]).InvokeAsync);
     }
 }

@@ -8,7 +8,8 @@ namespace Millrace.Client.AspNetCore;
 /// Lets the site answer an image request as if it were for the file itself, and replaces a successful response with
 /// the result from Millrace. Every access rule of the site therefore applies, wherever it is in the pipeline.
 /// </summary>
-internal sealed class MillraceMiddleware(RequestDelegate next, ImageProxy proxy, PathString[] externalPaths)
+internal sealed class MillraceMiddleware(
+    RequestDelegate next, ImageProxy proxy, PipelineOrder order, PathString[] externalPaths)
 {
     private static readonly HashSet<string> Commands = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -28,7 +29,7 @@ internal sealed class MillraceMiddleware(RequestDelegate next, ImageProxy proxy,
         IsImageRequest(context.Request) ? ServeAsync(context) : next(context);
 
     // Servers disagree about which file a path with a backslash or an empty segment names.
-    private static bool IsImageRequest(HttpRequest request) =>
+    public static bool IsImageRequest(HttpRequest request) =>
         request is { QueryString.HasValue: true, Path.Value: { } path }
         && (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
         && Extensions.Contains(Path.GetExtension(path)) && request.Query.Keys.Any(Commands.Contains)
@@ -36,6 +37,7 @@ internal sealed class MillraceMiddleware(RequestDelegate next, ImageProxy proxy,
 
     private async Task ServeAsync(HttpContext context)
     {
+        order.Enter(context);
         if (proxy.RejectLoop(context)) return;
         await RequestFileAsync(context);
         if (!context.Response.HasStarted && IsAllowed(context)) await proxy.ForwardAsync(context);
