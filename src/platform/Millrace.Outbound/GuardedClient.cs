@@ -74,12 +74,14 @@ public sealed partial class GuardedClient : IDisposable
         var text = call.Url;
         for (var redirects = 0; redirects <= call.RedirectsMax; redirects++)
         {
+            var isRedirected = redirects > 0;
             var verdict = OutboundUrl.Check(text, call.Rules ?? Rules);
-            if (verdict.Url is not { } url) return OutboundResult.Failure(verdict.Refusal!.Value);
-            if (call.Allows?.Invoke(url) == false) return OutboundResult.Failure(OutboundUrlError.HostNotListed);
+            if (verdict.Url is not { } url) return OutboundResult.Failure(verdict.Refusal!.Value, isRedirected);
+            if (call.Allows?.Invoke(url) == false)
+                return OutboundResult.Failure(OutboundUrlError.HostNotListed, isRedirected);
             var response = await SendWithIssuersAsync(call, text, url, cookies, cancellationToken);
             if (call.RedirectsMax == 0 || RequestTargets.GetRedirect(response.Message, text, url) is not { } next)
-                return new(response, null);
+                return new(response, null) { IsRedirected = isRedirected };
             using (response) cookies.Store(response.Message, url);
             text = next;
         }

@@ -15,10 +15,13 @@ public sealed class OutboundResult(OutboundResponse? response, OutboundFault? fa
     /// <summary>The reason for the failure, or null if a response was received.</summary>
     public OutboundFault? Fault => fault;
 
+    /// <summary>Whether the response, or the refusal of a URL, concerns the target of a redirect.</summary>
+    public bool IsRedirected { get; internal init; }
+
     internal static OutboundResult Failure(OutboundFaultKind kind, string reason) => new(null, new(kind, reason));
 
-    internal static OutboundResult Failure(OutboundUrlError refusal) =>
-        Failure(OutboundFaultKind.Refused, refusal.GetMessage());
+    internal static OutboundResult Failure(OutboundUrlError refusal, bool isRedirected) =>
+        new(null, new(OutboundFaultKind.Refused, refusal.GetMessage())) { IsRedirected = isRedirected };
 
     public void Dispose() => Response?.Dispose();
 }

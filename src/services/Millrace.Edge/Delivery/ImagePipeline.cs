@@ -87,7 +87,7 @@ internal sealed class ImagePipeline(
         Attempt attempt, SourceDownload source, SourceFetchResult.Fetched fetched, CancellationToken abandoned)
     {
         var (work, upload) = (attempt.Work, fetched.Upload);
-        var (header, problem) = ImageProcessor.Probe(work.Request, upload);
+        var (header, problem) = ImageProcessor.Probe(work.Request, fetched);
         var known = header is null ? null : new KnownSource(fetched.Version, fetched.Identity, header);
         await RecordAsync(attempt, known);
         if (problem is not null) return new ImageResult.Failed(problem, header, upload.Source.Length);

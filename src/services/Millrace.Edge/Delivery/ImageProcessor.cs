@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
@@ -17,13 +18,14 @@ internal sealed class ImageProcessor(
 {
     /// <summary>Reads the image header, and checks the source and the watermark against the limits.</summary>
     /// <returns>The header, which is null if the file is not an image, and the error, if any.</returns>
-    public static (ImageHeader? Header, Problem? Problem) Probe(ImageRequest request, Upload upload)
+    public static (ImageHeader? Header, Problem? Problem) Probe(ImageRequest request, SourceFetchResult.Fetched fetched)
     {
-        var source = upload.Source.Span;
+        var source = fetched.Upload.Source.Span;
         var header = ReadHeader(source);
         if (request.Url.Hash is { } hash && !hash.Matches(source))
             return (header, Problem.Create(ImageUrlProblems.HashMismatch));
         if (request.Url.IsRaw) return (header, null);
+        if (header is null && fetched.IsRedirectedToPage) return (null, SourceProblems.RedirectedToPage());
         var limits = header is null ? request.Limits : request.Url.Limits.Restrict(request.Owner.Limits, header);
         var frames = header is null || request.Info is not null
             ? 1

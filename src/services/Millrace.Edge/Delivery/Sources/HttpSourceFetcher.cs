@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Mime;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Outbound;
 using Millrace.Edge.Http.Uploads;
@@ -26,13 +27,17 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
     public async Task<HttpFetchOutcome> FetchAsync(HttpFetch fetch, CancellationToken cancellationToken)
     {
         using var sent = await client.SendAsync(CreateCall(fetch), cancellationToken);
-        if (sent.Response is not { } response) return FromFault(sent.Fault!);
+        if (sent.Response is not { } response) return FromFault(sent.Fault!, sent.IsRedirected);
         var version = SourceVersionReader.Read(response, time.GetUtcNow());
         if (response.Status == HttpStatusCode.NotModified && fetch.Read.Known is { CanBeAskedFor: true } known)
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
-        return response.Status == HttpStatusCode.OK || IsRequestedRange(response, fetch.Read)
-            ? await ReadAsync(fetch, response, version, cancellationToken)
-            : FromStatus((int)response.Status);
+        if (response.Status != HttpStatusCode.OK && !IsRequestedRange(response, fetch.Read))
+            return FromStatus((int)response.Status);
+        var outcome = await ReadAsync(fetch, response, version, cancellationToken);
+        return sent.IsRedirected && version.MediaType == MediaTypeNames.Text.Html
+            && outcome.Result is SourceFetchResult.Fetched page
+                ? outcome with { Result = page with { IsRedirectedToPage = true } }
+                : outcome;
     }
 
     private static bool IsRequestedRange(OutboundResponse response, SourceRead read) =>
@@ -115,8 +120,11 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
         return new(result, IsHostHealthy: status is not (502 or 503 or 504));
     }
 
-    private static HttpFetchOutcome FromFault(OutboundFault fault) => fault.Kind switch
+    private static HttpFetchOutcome FromFault(OutboundFault fault, bool isRedirected) => fault.Kind switch
     {
+        OutboundFaultKind.Refused when isRedirected => new(
+            new SourceFetchResult.Failed(SourceProblems.RejectedRedirect(fault.Reason), SourceFailure.Rejected), null,
+            fault),
         OutboundFaultKind.Refused => new(
             new SourceFetchResult.Failed(SourceProblems.Rejected(fault.Reason), SourceFailure.Rejected), null, fault),
         OutboundFaultKind.TimedOut => new(

@@ -14,6 +14,9 @@ internal abstract record SourceFetchResult
     {
         /// <summary>The hash that identifies the content of the source, even if only an excerpt was read.</summary>
         public byte[] Identity { get; init; } = Upload.SourceHash;
+
+        /// <summary>Whether a redirect led to a body that is declared as HTML, but can still be an image.</summary>
+        public bool IsRedirectedToPage { get; init; }
     }
 
     /// <summary>A part of a video, which only <see cref="VideoDownload"/> receives.</summary>

@@ -23,6 +23,15 @@ internal static class SourceProblems
     /// <summary>The source violates a rule for outbound requests.</summary>
     public static Problem Rejected(string reason) => Problem.Create(RejectedKind, reason) with { Parameter = "source" };
 
+    /// <summary>The target of a redirect violates a rule for outbound requests.</summary>
+    public static Problem RejectedRedirect(string reason) =>
+        Rejected($"The source redirects to a URL that is not allowed, which may be a login page. {reason}");
+
+    /// <summary>The origin has sent a web page instead of the image, after a redirect.</summary>
+    public static Problem RedirectedToPage() => new(ProblemKinds.UnsupportedFormat,
+        "The source redirects to a web page, probably a login page. Let Millrace read the image without a login, or "
+        + "give it credentials in Pictures:Sources:Origins.");
+
     /// <summary>The owner's policy does not allow the source.</summary>
     public static Problem NotAllowed() => Rejected("The source is not in the list of allowed sources.");
 
