@@ -86,6 +86,9 @@ public sealed record ImageUrlRules
     /// <summary>Whether the filters that differ between thumbor and imagor work as in imagor.</summary>
     public bool FollowsImagor { get; init; }
 
+    /// <summary>The values from which ImageSharp.Web URLs ignore a side. A side of 0 has no maximum.</summary>
+    public RequestedSize MaxSize { get; init; }
+
     /// <summary>The multiplier for the opacity of every watermark, from 0 to 1. Default: 1.</summary>
     public double WatermarkOpacity { get; init; } = 1;
 

@@ -47,6 +47,25 @@ public sealed class TenantDialectTests : IAsyncLifetime
         Assert.Equal([400, 200, 400, 200, 200], statuses);
     }
 
+    [Fact]
+    public async Task Put_UnsignedImageSharpUrls_AcceptsAMaximumForBothSidesInsteadOfSizes()
+    {
+        await PutAsync("sources", Sources);
+
+        int[] statuses =
+        [
+            await PutAsync("dialects", """{"dialects":[{"name":"imgix","maxWidth":9}]}"""),
+            await PutAsync("dialects", """{"dialects":[{"name":"imagesharp","maxHeight":-1}]}"""),
+            await PutAsync("dialects", """{"dialects":[{"name":"imagesharp","allowUnsigned":true,"maxWidth":9}]}"""),
+            await PutAsync(
+                "dialects", """{"dialects":[{"name":"imagesharp","allowUnsigned":true,"maxWidth":9,"maxHeight":8}]}"""),
+        ];
+
+        Assert.Equal([400, 400, 400, 200], statuses);
+        var stored = (await _server.SendJsonAsync(HttpMethod.Get, "/v1/account/dialects", _key)).Json!["dialects"]![0]!;
+        Assert.Equal((9, 8), (stored["maxWidth"]!.GetValue<int>(), stored["maxHeight"]!.GetValue<int>()));
+    }
+
     [Theory]
     [InlineData("/public/a.jpg", true)]
     [InlineData("/private/a.jpg", false)]

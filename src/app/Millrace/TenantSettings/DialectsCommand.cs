@@ -28,6 +28,8 @@ internal static class DialectsCommand
         Define<string?>("baseUrl", "--base-url", "Base for relative sources, such as https://www.example.com/."),
         ("sources", ListOption("--sources", "Comma-separated URL prefixes to which the dialect is restricted.")),
         ("sizes", ListOption("--sizes", "Comma-separated allowed sizes, such as 640, x480, 640x480 or original.")),
+        Define<int?>("maxWidth", "--max-width", "With imagesharp, ignore a width of this value or more."),
+        Define<int?>("maxHeight", "--max-height", "With imagesharp, ignore a height of this value or more."),
         ("qualities", new Option<int[]>("--qualities")
         {
             Description = "Comma-separated allowed qualities, from 1 to 100.",

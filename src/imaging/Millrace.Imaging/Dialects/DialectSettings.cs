@@ -39,6 +39,18 @@ public sealed record DialectSettings
     public IReadOnlyList<string> Sizes { get => field ?? []; init; }
 
     /// <summary>
+    /// Value from which <c>imagesharp</c> ignores <c>width</c>, like Umbraco's <c>MaxWidth</c>. Together with
+    /// <c>MaxHeight</c>, it can replace <c>Sizes</c>. Default: 0 (no maximum).
+    /// </summary>
+    public int MaxWidth { get; init; }
+
+    /// <summary>
+    /// Value from which <c>imagesharp</c> ignores <c>height</c>, like Umbraco's <c>MaxHeight</c>. Default: 0 (no
+    /// maximum).
+    /// </summary>
+    public int MaxHeight { get; init; }
+
+    /// <summary>
     /// Allowed qualities, from 1 to 100. Default: 75 for <c>nextjs</c>, and all qualities for other dialects.
     /// </summary>
     public IReadOnlyList<int> Qualities { get => field ?? []; init; }

@@ -64,6 +64,8 @@ public sealed partial class ImageSharpDialect : QueryDialect
 
     private protected override UrlParseResult Build(string source, QueryOptions options, ImageUrlRules rules)
     {
+        DropIfTooLarge(options, "width", rules.MaxSize.Width);
+        DropIfTooLarge(options, "height", rules.MaxSize.Height);
         if (!GetCommands(options).Any()) return new ParsedImageUrl(ForFile(source));
         var format = options.Read("format", ParseFormat);
         var quality = options.ReadInteger("quality", 1, 100) ?? DefaultQuality;
@@ -84,6 +86,12 @@ public sealed partial class ImageSharpDialect : QueryDialect
             Choices = rules.Choices,
         };
         return new ParsedImageUrl(url) { Size = new(layout.Width, layout.Height), Quality = quality };
+    }
+
+    // Umbraco also drops a side that equals its maximum.
+    private static void DropIfTooLarge(QueryOptions options, string name, int max)
+    {
+        if (max > 0 && options.Peek(name) is { } text && UrlNumbers.ParseReal(text) >= max) options.Drop(name);
     }
 
     private static IEnumerable<KeyValuePair<string, string>> GetCommands(QueryOptions options) =>

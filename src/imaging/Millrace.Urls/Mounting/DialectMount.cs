@@ -36,7 +36,9 @@ public sealed class DialectMount
     /// <summary>Whether the dialect or the mount accepts URLs without a signature.</summary>
     public bool IsUnsigned => !Dialect.HasSignatures || Settings.AllowUnsigned;
 
-    public bool RestrictsSizes => _sizes.Length > 0;
+    public bool RestrictsSizes => ListsSizes || Settings is { MaxWidth: > 0, MaxHeight: > 0 };
+
+    private bool ListsSizes => _sizes.Length > 0;
 
     /// <summary>
     /// Creates the mounts in the order in which requests are matched: by host name, by the longest prefix, and by the
@@ -87,6 +89,7 @@ public sealed class DialectMount
         RespectsOrientation = Settings.RespectOrientation,
         IgnoresSmart = Settings.IgnoreSmart,
         FollowsImagor = Settings.ImagorFilters,
+        MaxSize = new(Settings.MaxWidth, Settings.MaxHeight),
         AutoFormats = Settings.AutoFormats.Count == 0
             ? rules.AutoFormats
             : [.. Settings.AutoFormats.Select(name => ImageFormats.Parse(name)!.Value)],
@@ -112,7 +115,7 @@ public sealed class DialectMount
         if (result is not ParsedImageUrl parsed) return result;
         if ((CheckSize(parsed) ?? CheckQuality(parsed)) is { } error) return new InvalidUrl(error);
         if (rules.KeepsHdr && Dialect is not Imgproxy.ImgproxyDialect) parsed = KeepHdr(parsed);
-        return RestrictsSizes ? parsed with { Url = parsed.Url with { Bound = GetBound(GetSize(parsed)) } } : parsed;
+        return ListsSizes ? parsed with { Url = parsed.Url with { Bound = GetBound(GetSize(parsed)) } } : parsed;
     }
 
     // Only imgproxy URLs have an option for this, so that dialect applies the rule itself.
@@ -141,7 +144,7 @@ public sealed class DialectMount
 
     private ImageUrlError? CheckSize(ParsedImageUrl parsed)
     {
-        if (!RestrictsSizes) return null;
+        if (!ListsSizes) return null;
         var (transform, size) = (GetSizingTransform(parsed.Url), GetSize(parsed));
         if (!Array.Exists(_sizes, pattern => pattern.Matches(size)))
             return new("size", SizePattern.Format(size), "one of these sizes: " + string.Join(", ", _sizeNames));

@@ -26,7 +26,7 @@ public static class DialectSettingsCheck
         if (UrlDialects.Find(settings.Name) is not { } dialect)
             return $"'{settings.Name}' is not a dialect. Use one of {string.Join(", ", UrlDialects.Names)}.";
         var error = CheckPrefix(settings.PathPrefix) ?? CheckHost(settings.Host) ?? CheckSources(settings)
-            ?? CheckOutput(settings) ?? CheckOptions(settings.Options)
+            ?? CheckOutput(settings) ?? CheckMaxSize(settings, dialect) ?? CheckOptions(settings.Options)
             ?? CheckKey(settings.Key, dialect) ?? CheckLength(settings.SignatureLength);
         return error is null ? null : $"The dialect {settings.Name} is invalid: {error}";
     }
@@ -75,6 +75,16 @@ public static class DialectSettingsCheck
         if (settings.AutoFormats.Where(name => ImageFormats.Parse(name) is null).ToList() is [var format, ..])
             return $"'{format}' is not a supported format. Use avif or webp.";
         return settings.Ttl is { TotalDays: < 0 or > TtlDaysMax } ? "the TTL must be from 0 to 10 years." : null;
+    }
+
+    private static string? CheckMaxSize(DialectSettings settings, IUrlDialect dialect)
+    {
+        if (settings is { MaxWidth: 0, MaxHeight: 0 }) return null;
+        if (dialect is not ImageSharp.ImageSharpDialect)
+            return "only imagesharp has a maximum width and height. List the allowed sizes instead.";
+        return settings is { MaxWidth: < 0 } or { MaxHeight: < 0 }
+            ? "the maximum width and height must be positive, or 0 for no maximum."
+            : null;
     }
 
     private static string? CheckOptions(IReadOnlyList<string> options) => options

@@ -59,6 +59,12 @@ internal sealed class QueryOptions
     /// <summary>Reports that a part of an option has no effect.</summary>
     public void Ignore(string name, string value) => _partlyIgnored.Add((name, value));
 
+    /// <summary>Removes an option as if the URL did not have it, and reports it as ignored.</summary>
+    public void Drop(string name)
+    {
+        if (_values.Remove(name, out var value)) Ignore(name, value);
+    }
+
     /// <summary>Returns an error if an option that has an effect is not on the mount's list.</summary>
     public ImageUrlError? CheckAllowed(OptionAllowList? allowed) => _values.Where(each => _used.Contains(each.Key))
         .Select(each => allowed?.Check(each.Key, each.Value)).FirstOrDefault(error => error is not null);

@@ -34,6 +34,12 @@ internal sealed record DialectForm
         + "URLs can be unsigned, except that nextjs defaults to the widths of Next.js.")]
     public IReadOnlyList<string>? Sizes { get; init; }
 
+    [Description("Value from which imagesharp ignores width, as Umbraco does. With maxHeight, it can replace sizes.")]
+    public int? MaxWidth { get; init; }
+
+    [Description("Value from which imagesharp ignores height, as Umbraco does.")]
+    public int? MaxHeight { get; init; }
+
     [Description("Allowed qualities, from 1 to 100. Default: 75 for nextjs, and all qualities for other dialects.")]
     public IReadOnlyList<int>? Qualities { get; init; }
 
@@ -72,6 +78,8 @@ internal sealed record DialectForm
         BaseUrl = settings.BaseUrl,
         Sources = settings.Sources,
         Sizes = settings.Sizes,
+        MaxWidth = settings.MaxWidth > 0 ? settings.MaxWidth : null,
+        MaxHeight = settings.MaxHeight > 0 ? settings.MaxHeight : null,
         Qualities = settings.Qualities,
         Options = settings.Options,
         PlainSources = settings.PlainSources,
@@ -92,6 +100,8 @@ internal sealed record DialectForm
         BaseUrl = BaseUrl,
         Sources = Sources ?? [],
         Sizes = Sizes ?? [],
+        MaxWidth = MaxWidth ?? 0,
+        MaxHeight = MaxHeight ?? 0,
         Qualities = Qualities ?? [],
         Options = Options ?? [],
         PlainSources = PlainSources == true,
