@@ -90,7 +90,7 @@ internal sealed partial class ImageProxy(HttpClient http, Uri server, ILogger<Im
         if (siteRules is not null)
         {
             var headers = response.GetTypedHeaders();
-            headers.CacheControl = PrivateCaching.Combine(siteRules, headers.CacheControl);
+            headers.CacheControl = PrivateCaching.Combine(siteRules, headers.CacheControl ?? new());
         }
         await result.Content.CopyToAsync(response.Body, context.RequestAborted);
     }

@@ -16,15 +16,14 @@ internal static class PrivateCaching
     }
 
     /// <summary>Lets only the browser store the image, for as long as both the site and Millrace allow.</summary>
-    public static CacheControlHeaderValue Combine(CacheControlHeaderValue site, CacheControlHeaderValue? result)
+    public static CacheControlHeaderValue Combine(CacheControlHeaderValue site, CacheControlHeaderValue result)
     {
-        if (site.NoStore || result?.NoStore == true) return new() { Private = true, NoStore = true };
-        if (site.NoCache || site.MaxAge is null || result?.NoCache == true)
-            return new() { Private = true, NoCache = true };
+        if (site.NoStore || result.NoStore) return new() { Private = true, NoStore = true };
+        if (site.NoCache || site.MaxAge is null || result.NoCache) return new() { Private = true, NoCache = true };
         var combined = new CacheControlHeaderValue
         {
             Private = true,
-            MaxAge = result?.MaxAge < site.MaxAge ? result.MaxAge : site.MaxAge,
+            MaxAge = result.MaxAge < site.MaxAge ? result.MaxAge : site.MaxAge,
             MustRevalidate = site.MustRevalidate,
         };
         foreach (var extension in site.Extensions) combined.Extensions.Add(extension);

@@ -27,10 +27,7 @@ internal sealed class ImageProcessor(
         if (request.Url.IsRaw) return (header, null);
         if (header is null && fetched.IsRedirectedToPage) return (null, SourceProblems.RedirectedToPage());
         var limits = header is null ? request.Limits : request.Url.Limits.Restrict(request.Owner.Limits, header);
-        var frames = header is null || request.Info is not null
-            ? 1
-            : request.ResolveTransform(header).GetMaxDecodedFrames(header.Format);
-        var check = SourceCheck.Check(source, frames, limits);
+        var check = SourceCheck.Check(source, CountFrames(request, header), limits);
         return check.Failure is { } failure
             ? (header, Problem.Create(ProblemKinds.FromFailure(failure), check.Reason))
             : (header, CheckDialect(request.Url, header!) ?? CheckWatermark(request, limits));
@@ -59,6 +56,11 @@ internal sealed class ImageProcessor(
 
     private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>
         HeaderProbe.Read(source).Header is { } header ? ContentHeuristics.Complete(header, source) : null;
+
+    private static int CountFrames(ImageRequest request, ImageHeader? header) =>
+        header is null || request.Info is not null
+            ? 1
+            : request.ResolveTransform(header).GetMaxDecodedFrames(header.Format);
 
     private static Problem? CheckDialect(ImageUrl url, ImageHeader source)
     {
