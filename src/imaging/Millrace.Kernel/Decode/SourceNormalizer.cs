@@ -35,9 +35,8 @@ internal sealed class SourceNormalizer
         if (format != ImageFormat.Tiff || TiffLayout.Read(bytes) is not { } layout || !IsMisread(layout)) return;
         _photometric = layout.Photometric;
         Bytes = bytes.ToArray();
-        // Only the low byte of the 16-bit value is set, because the high byte is already zero.
-        var isLittle = bytes[0] == (byte)'I';
-        Bytes[layout.PhotometricAt + (isLittle ? 0 : 1)] = (byte)TiffPhotometric.Rgb;
+        // The higher bytes of the value are already zero.
+        Bytes[layout.PhotometricAt] = (byte)TiffPhotometric.Rgb;
     }
 
     /// <summary>The bytes to pass to libvips.</summary>

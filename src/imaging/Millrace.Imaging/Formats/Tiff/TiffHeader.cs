@@ -7,11 +7,8 @@ namespace Millrace.Imaging.Formats.Tiff;
 /// </summary>
 internal static class TiffHeader
 {
-    private const int EntrySize = 12;
     private const ushort WidthTag = 256;
     private const ushort HeightTag = 257;
-    private const ushort Short = 3;
-    private const ushort Long = 4;
 
     /// <summary>Reads the first directory and counts the remaining directories.</summary>
     public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
@@ -19,14 +16,14 @@ internal static class TiffHeader
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
         if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries))
             return ProbeOutcome.Truncated(ImageFormat.Tiff);
-        if (first + 2L + (entries * EntrySize) > reader.Length) return ProbeOutcome.Truncated(ImageFormat.Tiff);
+        if (first + 2L + (entries * TiffEntry.Bytes) > reader.Length) return ProbeOutcome.Truncated(ImageFormat.Tiff);
         if (CameraRaw.IsRawTiff(reader, first)) return CameraRaw.Rejection;
-        if (ReadDimension(reader, first, WidthTag) is not { } width) return MissingDimension("width");
-        if (ReadDimension(reader, first, HeightTag) is not { } height) return MissingDimension("height");
+        if (TiffEntry.Find(reader, first, WidthTag) is not { } width) return MissingDimension("width");
+        if (TiffEntry.Find(reader, first, HeightTag) is not { } height) return MissingDimension("height");
         if (DescribeUnsupported(TiffLayout.Read(bytes)) is { } kind)
             return ProbeOutcome.UnsupportedVariant(kind, "save the image as RGB with LZW, Deflate or no compression");
         return CountPages(reader, first) is { } pages
-            ? ProbeOutcome.Create(ImageFormat.Tiff, width, height, pages)
+            ? ProbeOutcome.Create(ImageFormat.Tiff, width.Read(reader), height.Read(reader), pages)
             : ProbeOutcome.Damaged("The page directories of the TIFF file form a loop.");
     }
 
@@ -49,31 +46,17 @@ internal static class TiffHeader
     private static ProbeOutcome MissingDimension(string side) =>
         ProbeOutcome.Damaged($"The first page of the TIFF file does not specify a {side}.");
 
-    /// <summary>
-    /// Returns the value of the first entry with the given tag, as libtiff does. Returns null if the tag is missing or
-    /// is not an integer.
-    /// </summary>
-    private static uint? ReadDimension(ByteReader reader, long directory, ushort wanted) =>
-        FindEntry(reader, directory, wanted) is { } entry ? ReadValue(reader, entry) : null;
-
     /// <summary>Returns the offset of the first entry with the given tag in a directory.</summary>
     public static long? FindEntry(ByteReader reader, long directory, ushort wanted)
     {
         reader.TryUInt16(directory, out var entries);
         for (var i = 0; i < entries; i++)
         {
-            var entry = directory + 2 + (i * EntrySize);
+            var entry = directory + 2 + (i * TiffEntry.Bytes);
             if (!reader.TryUInt16(entry, out var tag)) break;
             if (tag == wanted) return entry;
         }
         return null;
-    }
-
-    private static uint? ReadValue(ByteReader reader, long entry)
-    {
-        reader.TryUInt16(entry + 2, out var type);
-        if (type == Short && reader.TryUInt16(entry + 8, out var value)) return value;
-        return type == Long && reader.TryUInt32(entry + 8, out var longValue) ? longValue : null;
     }
 
     /// <summary>
@@ -97,6 +80,6 @@ internal static class TiffHeader
     /// <summary>Returns the offset of the next directory, or 0 if there is none or it is truncated.</summary>
     public static uint ReadNextOffset(ByteReader reader, uint directory) =>
         reader.TryUInt16(directory, out var entries)
-        && reader.TryUInt32(directory + 2L + (entries * EntrySize), out var next)
+        && reader.TryUInt32(directory + 2L + (entries * TiffEntry.Bytes), out var next)
         && reader.TryUInt16(next, out _) ? next : 0;
 }

@@ -3,27 +3,30 @@ namespace Millrace.Imaging.Formats.Tiff;
 /// <summary>The pixel layout of the first page of a TIFF.</summary>
 public sealed record TiffLayout
 {
-    private const int EntrySize = 12;
-    private const int ValueOffset = 8;
-    private const ushort Short = 3;
+    internal const ushort BitsTag = 258;
+    internal const ushort CompressionTag = 259;
+    internal const ushort PhotometricTag = 262;
+    internal const ushort PlanesTag = 284;
+    private const ushort ExtraSamplesTag = 338;
+    private const ushort SubsamplingTag = 530;
 
     /// <summary>The bit depth of the first channel (tag 258). Default: 1.</summary>
-    public int BitsPerSample { get; private init; } = 1;
+    public int BitsPerSample { get; private init; }
 
     /// <summary>The compression scheme (tag 259). Default: 1, uncompressed.</summary>
-    public int Compression { get; private init; } = 1;
+    public int Compression { get; private init; }
 
     /// <summary>The photometric interpretation (tag 262), or null if the tag is missing.</summary>
     public TiffPhotometric? Photometric { get; private init; }
 
-    /// <summary>The file offset of the value of tag 262, or 0 if the tag is missing.</summary>
+    /// <summary>The file offset of the low byte of the value of tag 262, or 0 if the tag is missing.</summary>
     public int PhotometricAt { get; private init; }
 
     /// <summary>Whether each channel is stored in a separate plane.</summary>
     public bool IsPlanar { get; private init; }
 
     /// <summary>Whether chroma is subsampled. Applies only to YCbCr, where subsampling is the default.</summary>
-    public bool IsSubsampled { get; private init; } = true;
+    public bool IsSubsampled { get; private init; }
 
     /// <summary>Whether pixels have extra samples, such as alpha or selection masks.</summary>
     public bool HasExtraSamples { get; private init; }
@@ -37,36 +40,33 @@ public sealed record TiffLayout
     public static TiffLayout? Read(ReadOnlySpan<byte> tiff)
     {
         if (tiff.Length < 8 || BigTiffHeader.Matches(tiff)) return null;
-        var reader = new ByteReader(tiff, littleEndian: tiff[0] == (byte)'I');
-        if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries)) return null;
-        var layout = new TiffLayout();
-        for (var i = 0; i < entries; i++)
-        {
-            var entry = first + 2L + (i * EntrySize);
-            if (!reader.TryUInt16(entry, out var tag) || !reader.TryUInt16(entry + 2, out var type)) return null;
-            if (type == Short && reader.TryUInt16(entry + ValueOffset, out var value))
-                layout = layout.With(reader, tag, value, entry + ValueOffset);
-        }
-        return layout;
+        var isLittle = tiff[0] == (byte)'I';
+        var reader = new ByteReader(tiff, isLittle);
+        if (!reader.TryUInt32(4, out var page) || !reader.TryUInt16(page, out var entries)) return null;
+        return page + 2L + (entries * TiffEntry.Bytes) <= tiff.Length ? ReadDirectory(reader, page, isLittle) : null;
     }
 
-    private TiffLayout With(ByteReader reader, ushort tag, ushort value, long place) => tag switch
+    private static TiffLayout ReadDirectory(ByteReader reader, uint page, bool isLittle)
     {
-        258 => this with { BitsPerSample = ReadBitsPerSample(reader, value, place) },
-        259 => this with { Compression = value },
-        262 => this with { Photometric = (TiffPhotometric)value, PhotometricAt = (int)place },
-        284 => this with { IsPlanar = value == 2 },
-        338 => this with { HasExtraSamples = true },
-        530 => this with { IsSubsampled = value != 1 || !reader.TryUInt16(place + 2, out var down) || down != 1 },
-        _ => this,
-    };
+        var photometric = TiffEntry.Find(reader, page, PhotometricTag);
+        return new()
+        {
+            BitsPerSample = ReadFirst(reader, page, BitsTag) ?? 1,
+            Compression = ReadFirst(reader, page, CompressionTag) ?? 1,
+            Photometric = (TiffPhotometric?)photometric?.Read(reader),
+            PhotometricAt = photometric is { } entry ? (int)entry.Start + (isLittle ? 0 : entry.Size - 1) : 0,
+            IsPlanar = ReadFirst(reader, page, PlanesTag) == 2,
+            HasExtraSamples = TiffEntry.Find(reader, page, ExtraSamplesTag) is not null,
+            IsSubsampled = !HasFullChroma(reader, page),
+        };
+    }
 
-    // A directory entry can store up to two values inline. With more values, the entry stores their file offset.
-    private static int ReadBitsPerSample(ByteReader reader, ushort value, long place) =>
-        reader.TryUInt32(place - 4, out var count) && count > 2
-            && reader.TryUInt32(place, out var elsewhere) && reader.TryUInt16(elsewhere, out var first)
-            ? first
-            : value;
+    private static bool HasFullChroma(ByteReader reader, uint page) =>
+        TiffEntry.Find(reader, page, SubsamplingTag) is { Count: 2 } factors
+        && (factors.Read(reader, 0), factors.Read(reader, 1)) == (1, 1);
+
+    private static int? ReadFirst(ByteReader reader, uint page, ushort tag) =>
+        TiffEntry.Find(reader, page, tag) is { } entry ? (int)Math.Min(entry.Read(reader), int.MaxValue) : null;
 }
 
 /// <summary>The TIFF photometric interpretations that need special handling.</summary>

@@ -16,38 +16,63 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
     private const ushort RowsTag = 278;
     private const ushort LengthsTag = 279;
     private const ushort PredictorTag = 317;
-    private const ushort TileWidthTag = 322;
-    private const ushort Short = 3;
-    private const ushort Long = 4;
+    private const ushort SampleFormatTag = 339;
+    private const ushort FirstPrivateTag = 32768;
 
-    // The photometric interpretation in which 0 is black.
-    private const TiffPhotometric Gray = (TiffPhotometric)1;
+    // The photometric interpretations. In gray, 0 is black.
+    private const int Gray = 1;
+    private const int Rgb = (int)TiffPhotometric.Rgb;
+
+    // The standard tags that are checked here, and those that do not change how strips are decoded: the kind of page,
+    // the size, the orientation, the resolution, descriptions, color metadata and XMP.
+    private static ReadOnlySpan<ushort> KnownTags =>
+    [
+        TiffLayout.BitsTag, TiffLayout.CompressionTag, TiffLayout.PhotometricTag, TiffLayout.PlanesTag, FillOrderTag,
+        OffsetsTag, SamplesTag, RowsTag, LengthsTag, PredictorTag, SampleFormatTag, 254, 255, 256, 257, 263, 269, 270,
+        271, 272, 274, 280, 281, 282, 283, 285, 286, 287, 296, 297, 301, 305, 306, 315, 316, 318, 319, 330, 531, 700,
+    ];
+
+    // Private tags contain metadata, except for these four, which describe alpha, the sample type and volumes.
+    private static ReadOnlySpan<ushort> PrivateLayoutTags => [32995, 32996, 32997, 32998];
 
     /// <summary>Whether the strips are in the zlib format.</summary>
     public bool IsDeflate => Compression is 8 or 32946;
 
-    /// <summary>Returns null if the page has any other layout, or if a strip is missing.</summary>
+    /// <summary>Returns null if the page has any other layout or an unknown tag, or if a strip is missing.</summary>
     /// <param name="samples">The expected number of samples per pixel: 1 or 3.</param>
     public static TiffStrips? Read(ReadOnlySpan<byte> tiff, int height, int samples)
     {
-        if (TiffLayout.Read(tiff) is not { BitsPerSample: 8, IsPlanar: false } layout
-            || layout.Photometric != (samples == 1 ? Gray : TiffPhotometric.Rgb))
-        {
-            return null;
-        }
+        if (TiffLayout.Read(tiff) is not { } layout) return null;
         var reader = new ByteReader(tiff, littleEndian: tiff[0] == (byte)'I');
         reader.TryUInt32(4, out var page);
+        if (!HasOnlyKnownTags(reader, page) || !IsPlain(reader, page, samples)) return null;
+        if (ReadOne(reader, page, TiffLayout.CompressionTag, missing: Uncompressed) == 0) return null;
         var predictor = ReadOne(reader, page, PredictorTag, missing: 1);
         var rows = (int)Math.Min(ReadOne(reader, page, RowsTag, uint.MaxValue), height);
-        return predictor is 1 or 2 && IsPlain(reader, page, samples)
-            && ReadRanges(reader, page, height, rows) is { } ranges
+        return predictor is 1 or 2 && ReadRanges(reader, page, height, rows) is { } ranges
             ? new(layout.Compression, predictor == 2 && layout.Compression != Uncompressed, rows, ranges)
             : null;
     }
 
+    private static bool HasOnlyKnownTags(ByteReader reader, uint page)
+    {
+        reader.TryUInt16(page, out var entries);
+        for (var i = 0; i < entries; i++)
+        {
+            reader.TryUInt16(page + 2L + (i * TiffEntry.Bytes), out var tag);
+            var isKnown = tag < FirstPrivateTag ? KnownTags.Contains(tag) : !PrivateLayoutTags.Contains(tag);
+            if (!isKnown) return false;
+        }
+        return true;
+    }
+
     private static bool IsPlain(ByteReader reader, uint page, int samples) =>
-        ReadOne(reader, page, SamplesTag, missing: 1) == samples && ReadOne(reader, page, FillOrderTag, missing: 1) == 1
-        && TiffHeader.FindEntry(reader, page, TileWidthTag) is null;
+        ReadOne(reader, page, SamplesTag, missing: 1) == samples
+        && ReadOne(reader, page, TiffLayout.PhotometricTag, missing: 0) == (samples == 1 ? Gray : Rgb)
+        && ReadOne(reader, page, TiffLayout.PlanesTag, missing: 1) == 1
+        && ReadOne(reader, page, FillOrderTag, missing: 1) == 1
+        && ReadOne(reader, page, TiffLayout.BitsTag, missing: 1, samples) == 8
+        && ReadOne(reader, page, SampleFormatTag, missing: 1, samples) == 1;
 
     // Strips that share their data could make a small file slow to decode, so their total length is limited.
     private static Range[]? ReadRanges(ByteReader reader, uint page, int height, int rows)
@@ -65,30 +90,20 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
             : null;
     }
 
-    // Returns 0 if the entry is invalid.
-    private static long ReadOne(ByteReader reader, uint page, ushort tag, long missing) =>
-        TiffHeader.FindEntry(reader, page, tag) is null ? missing : ReadAll(reader, page, tag, count: 1)?[0] ?? 0;
+    // Returns 0 unless the entry has one value, or the same value for each sample.
+    private static long ReadOne(ByteReader reader, uint page, ushort tag, long missing, int samples = 1)
+    {
+        if (TiffHeader.FindEntry(reader, page, tag) is null) return missing;
+        var values = ReadAll(reader, page, tag, samples) ?? ReadAll(reader, page, tag, count: 1);
+        return values is not null && values.All(value => value == values[0]) ? values[0] : 0;
+    }
 
     // Returns null unless the entry has exactly this many integers.
     private static long[]? ReadAll(ByteReader reader, uint page, ushort tag, int count)
     {
-        if (TiffHeader.FindEntry(reader, page, tag) is not { } entry) return null;
-        reader.TryUInt16(entry + 2, out var type);
-        reader.TryUInt32(entry + 4, out var found);
-        reader.TryUInt32(entry + 8, out var elsewhere);
-        var size = type == Short ? 2L : 4L;
-        // Up to four bytes are stored in the entry itself.
-        var start = count * size <= 4 ? entry + 8 : elsewhere;
-        if (type is not (Short or Long) || found != count || start + (count * size) > reader.Length) return null;
+        if (TiffEntry.Find(reader, page, tag) is not { } entry || entry.Count != count) return null;
         var values = new long[count];
-        for (var i = 0; i < count; i++) values[i] = ReadInteger(reader, start + (i * size), type);
+        for (var i = 0; i < count; i++) values[i] = entry.Read(reader, i);
         return values;
-    }
-
-    private static long ReadInteger(ByteReader reader, long at, ushort type)
-    {
-        reader.TryUInt16(at, out var narrow);
-        reader.TryUInt32(at, out var wide);
-        return type == Short ? narrow : wide;
     }
 }
