@@ -1,3 +1,4 @@
+using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 
@@ -31,6 +32,19 @@ public sealed class EffectTests(Kernels kernels)
         for (var y = 0; y < 20; y++)
             ColorAssert.Near(plain[10, y], found[10, y] with { Alpha = plain[10, y].Alpha }, 0);
     }
+
+    [Theory]
+    [InlineData("blur={0}")]
+    [InlineData("blur-areas={0},0,0,1,1")]
+    [InlineData("progressive-blur={0},right,0,0.5")]
+    public async Task Blur_OfAnOpaqueColor_ChangesNothing(string transform)
+    {
+        foreach (var sigma in (string[])["0.3", "0.7", "1", "2", "3", "5", "8", "13", "25", "41", "60", "100"])
+            await AssertUnchangedAsync(transform.Replace("{0}", sigma, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public Task Blur_OfAnOpaqueColorWithALargeSigma_ChangesNothing() => AssertUnchangedAsync("blur=150");
 
     [Fact]
     public async Task Blur_WithOpaqueAlpha_EqualsTheResultWithoutAlpha()
@@ -118,6 +132,18 @@ public sealed class EffectTests(Kernels kernels)
         var found = await kernels.RasterAsync(Noise.Png(), "blur=1&sharpen=1&pixelate=4&grayscale=true&width=32");
 
         Assert.Equal((32, 24), (found.Width, found.Height));
+    }
+
+    private async Task AssertUnchangedAsync(string transform)
+    {
+        foreach (var color in (Color[])[ColorAssert.White, new(250, 200, 131)])
+        {
+            var source = Raster.Paint(40, 24, (_, _) => color).Encode(ImageMagick.MagickFormat.Png24);
+
+            var found = await kernels.RasterAsync(source, transform);
+
+            Assert.Equal((transform, color, color), (transform, found[20, 12], found[39, 23]));
+        }
     }
 
     private async Task<(Raster Plain, Raster Found)> ConvertWithAndWithoutAsync(

@@ -30,7 +30,7 @@ internal static class Blurring
         for (var step = 1; step <= Steps; step++)
         {
             using var before = mixed;
-            using var blurred = sharp.Gaussblur((double)blur.Sigma * step / Steps);
+            using var blurred = GaussianBlur.Apply(sharp, (double)blur.Sigma * step / Steps);
             using var part = way.Linear([Steps * (double)byte.MaxValue], [-(step - 1) * (double)byte.MaxValue]);
             using var mask = Colors.ToBytes(part);
             mixed = mask.Ifthenelse(blurred, before, blend: true);
@@ -48,7 +48,7 @@ internal static class Blurring
         using var picture = new WorkingImage(image.Copy(), frames: 1);
         picture.Apply(whole => Resampling.Resize(
             whole, (int)Math.Ceiling(whole.Width * scale), (int)Math.Ceiling(whole.Height * scale)));
-        picture.Apply(small => Effects.WithPremultipliedAlpha(small, x => x.Gaussblur(ReducedSigma)));
+        picture.Apply(small => Effects.WithPremultipliedAlpha(small, x => GaussianBlur.Apply(x, ReducedSigma)));
         picture.Materialize();
         picture.Apply(small => Resampling.Resize(small, width, height, Interpolation.Linear));
         return picture.Image.Copy();
@@ -68,7 +68,7 @@ internal static class Blurring
         using var mask = Image.NewFromMemoryCopy<byte>(covered, width, height, 1, Enums.BandFormat.Uchar);
         picture.ApplyToFrames(image =>
         {
-            using var blurred = Effects.WithPremultipliedAlpha(image, x => x.Gaussblur((double)sigma));
+            using var blurred = Effects.WithPremultipliedAlpha(image, x => GaussianBlur.Apply(x, (double)sigma));
             return mask.Ifthenelse(blurred, image);
         });
     }

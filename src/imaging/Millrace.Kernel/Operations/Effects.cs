@@ -21,7 +21,7 @@ internal static class Effects
         var hadAlpha = RemoveUnusedAlpha(picture);
         picture.ApplyToFrames(image => sigma > ExactSigmaMax
             ? Blurring.BlurCoarsely(image, sigma, image.Width, image.Height)
-            : WithPremultipliedAlpha(image, x => x.Gaussblur(sigma)));
+            : WithPremultipliedAlpha(image, x => GaussianBlur.Apply(x, sigma)));
         if (hadAlpha) picture.Apply(Colors.WithAlpha);
     }
 
@@ -41,7 +41,7 @@ internal static class Effects
     private static Image Sharpen(Image image, double sigma, Func<Image, Image> sharpen)
     {
         if (!image.HasAlpha()) return sharpen(image);
-        using var spread = WithPremultipliedAlpha(image, x => x.Gaussblur(sigma * SpreadReach));
+        using var spread = WithPremultipliedAlpha(image, x => GaussianBlur.Apply(x, sigma * SpreadReach));
         using var alpha = image.ExtractBand(image.Bands - 1);
         using var isHidden = alpha.Equal(0);
         using var filled = isHidden.Ifthenelse(spread, image);
