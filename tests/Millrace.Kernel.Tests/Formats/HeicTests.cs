@@ -53,6 +53,20 @@ public sealed class HeicTests(Kernels kernels)
     public async Task MirrorProperty_IsApplied(int axis, string corners) =>
         await AssertCornersAsync(HeicFile.Mirrored(Lossy, axis), corners);
 
+    // With even dimensions, libheif could apply the properties itself.
+    [Theory]
+    [InlineData("10")]
+    [InlineData("12")]
+    public async Task DeepImage_IsMirroredAndRotated(string bits)
+    {
+        var even = Raster.Paint(128, 64, (x, y) => Corners[x * 71 / 128, y * 49 / 64]);
+        var deep = Encoders.Heic(even.Encode(MagickFormat.Png48), "-q", "95", "-b", bits);
+
+        await AssertCornersAsync(HeicFile.Rotated(deep, 1), "gwrb");
+        await AssertCornersAsync(HeicFile.Mirrored(deep, 0), "bwrg");
+        await AssertCornersAsync(HeicFile.Mirrored(deep, 1), "grwb");
+    }
+
     [Fact]
     public async Task AlphaAndThumbnail_AreDistinguishedFromMainImage()
     {

@@ -23,9 +23,11 @@ internal static unsafe class HeicDecoder
     /// <param name="header">The probed header, which limits the number of pixels to decode.</param>
     public static byte[] Decode(byte[] bytes, ImageHeader header)
     {
-        // libheif transforms the subsampled planes, which is faster, but correct only for even dimensions.
+        // libheif transforms the subsampled planes, which is faster, but correct only for even dimensions. Version 1.15
+        // cannot mirror more than 8 bits.
         var isOdd = (header.Width | header.Height) % 2 == 1;
-        return HeifGeometry.Extract(bytes) is var (geometry, plain) && (isOdd || geometry.Crop is not null)
+        return HeifGeometry.Extract(bytes) is var (geometry, plain)
+            && (isOdd || geometry.Crop is not null || geometry.Mirror is not null)
             ? WithPrimary(plain, handle => Decode(handle, plain, header, geometry))
             : WithPrimary(bytes, handle => Decode(handle, bytes, header, new HeifGeometry()));
     }
