@@ -13,16 +13,17 @@ internal static class ExifThumbnail
     private const ushort Length = 0x0202;
     private const int HeadBytes = 6;
 
+    public static byte[] Bytes { get; } = Raster.Noise(16, 12).Encode(MagickFormat.Jpeg);
+
     public static byte[] AddTo(byte[] jpeg)
     {
         using var image = new MagickImage(jpeg);
         var exif = image.GetExifProfile()!.ToByteArray()!;
         var tiff = exif.AsSpan(HeadBytes);
-        var thumbnail = Raster.Noise(16, 12).Encode(MagickFormat.Jpeg);
-        var directory = Directory(tiff.Length, thumbnail.Length);
+        var directory = Directory(tiff.Length, Bytes.Length);
         var entries = BinaryPrimitives.ReadUInt16LittleEndian(tiff[8..]);
         BinaryPrimitives.WriteInt32LittleEndian(tiff[(10 + (entries * 12))..], tiff.Length);
-        return Replace(jpeg, exif.Length, [.. exif, .. directory, .. thumbnail]);
+        return Replace(jpeg, exif.Length, [.. exif, .. directory, .. Bytes]);
     }
 
     private static byte[] Directory(int at, int thumbnailBytes)

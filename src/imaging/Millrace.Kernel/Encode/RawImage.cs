@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Millrace.Kernel.Decode;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Encode;
@@ -55,8 +56,10 @@ internal sealed record RawImage(byte[] Pixels, int Width, int Height, int Channe
                 mutable.Set(field == Exif ? GValue.BlobType : GValue.GStrType, field, image.Get(field));
             }
         });
+        // libvips parses the block again when it is set, which restores any thumbnail.
+        using var cleaned = SourceMetadata.RemoveEmbeddedMedia(noted);
         var exif = FindPngChunk(
-            noted.PngsaveBuffer(compression: 1, bitdepth: 1, keep: Enums.ForeignKeep.Exif), "eXIf"u8);
+            cleaned.PngsaveBuffer(compression: 1, bitdepth: 1, keep: Enums.ForeignKeep.Exif), "eXIf"u8);
         // HEIC and JPEG XL viewers ignore the Exif orientation, so reset the tag to 1 to match what they display.
         BoxedExif.ResetOrientation(exif);
         return exif;

@@ -15,13 +15,14 @@ internal static class SourceMetadata
 {
     private const string ExifPrefix = "exif-";
     private const string Exif = "exif-data";
+    private const string MakerNote = "exif-ifd2-MakerNote";
     private const string Orientation = "orientation";
     private const string Iptc = "iptc-data";
     private const string Xmp = "xmp-data";
     private const string Unit = "resolution-unit";
 
     // An embedded thumbnail would reveal content that was cropped or blurred.
-    private static readonly string[] Thumbnail = ["jpeg-thumbnail-data"];
+    private const string Thumbnail = "jpeg-thumbnail-data";
 
     // The XMP properties that contain another image, or that announce a video or a gain map after the source image.
     // The orientation would make a viewer rotate the result again.
@@ -85,10 +86,11 @@ internal static class SourceMetadata
 
     public static Image RemoveEmbeddedMedia(Image image) => image.Mutate(mutable =>
     {
+        if (HasSecondPreview(image)) mutable.Remove(MakerNote);
         foreach (var field in image.GetFields())
         {
             // A raw profile of PNG is a metadata block in hexadecimal, including its thumbnail.
-            if (Thumbnail.Contains(field) || field.Contains("Raw profile", StringComparison.Ordinal))
+            if (field == Thumbnail || field.Contains("Raw profile", StringComparison.Ordinal))
                 mutable.Remove(field);
             if (field is not (Iptc or Xmp or "photoshop-data")) continue;
             var block = (byte[])image.Get(field);
@@ -97,6 +99,14 @@ internal static class SourceMetadata
             Replace(mutable, field, block);
         }
     });
+
+    // Some cameras store a JPEG in their maker note, whose layout is proprietary.
+    private static bool HasSecondPreview(Image image)
+    {
+        // The header of a scan with three components.
+        ReadOnlySpan<byte> colorScan = [0xFF, 0xDA, 0, 12, 3];
+        return GetBlock(image, Exif).AsSpan().Count(colorScan) > GetBlock(image, Thumbnail).AsSpan().Count(colorScan);
+    }
 
     // Adds the fields to an image without Exif data. libvips reduces a field that is set as text to ASCII, but leaves
     // the fields of a block unchanged. Setting a block also replaces the resolution.
@@ -117,5 +127,5 @@ internal static class SourceMetadata
     }
 
     private static bool IsExif(string field) =>
-        field == Orientation || Thumbnail.Contains(field) || field.StartsWith(ExifPrefix, StringComparison.Ordinal);
+        field == Orientation || field == Thumbnail || field.StartsWith(ExifPrefix, StringComparison.Ordinal);
 }
