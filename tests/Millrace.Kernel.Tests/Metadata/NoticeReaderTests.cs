@@ -158,6 +158,19 @@ public sealed class NoticeReaderTests(Kernels kernels)
         Assert.All(others, name => Assert.Matches("^[A-Za-z ]+$", found[name]));
     }
 
+    [Theory]
+    [InlineData("118")]
+    [InlineData(null)]
+    public async Task Inspect_ReportsTheResolutionOfTheFile(string? resolution)
+    {
+        var tagged = Tag(Raster.Noise(8, 8).Encode(MagickFormat.Jpeg), "jpg", "-IFD0:ResolutionUnit#=3");
+        var source = Tag(tagged, "jpg", "-IFD0:XResolution=" + resolution, "-IFD0:YResolution=" + resolution);
+
+        var found = ExifFields.Read((await kernels.DescribeAsync(source, new(InfoParts.Exif, 0, 0, 0))).Exif!, true);
+
+        Assert.Equal(("Centimeter", resolution), (found["ResolutionUnit"], found.GetValueOrDefault("XResolution")));
+    }
+
     private static bool HasIptc(string format) => format.Split('&', '-')[0] is "jpeg" or "tiff";
 
     private static byte[] Tag(byte[] image, string extension, params string[] arguments) =>

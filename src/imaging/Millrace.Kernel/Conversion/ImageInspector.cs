@@ -12,6 +12,7 @@ namespace Millrace.Kernel.Conversion;
 /// <summary>Handles info requests, which return image metadata instead of an image.</summary>
 internal static class ImageInspector
 {
+    private const string ExifField = "exif-data";
     private const string IptcField = "iptc-data";
     private const string XmpField = "xmp-data";
 
@@ -93,12 +94,18 @@ internal static class ImageInspector
             Bands = has(InfoParts.Bands) ? image.Bands : null,
             SampleFormat = has(InfoParts.SampleFormat) ? image.Format.ToString().ToLowerInvariant() : null,
             HasAlpha = has(InfoParts.Alpha) ? image.HasAlpha() : null,
-            Exif = has(InfoParts.Exif)
-                ? image.GetFields().Where(ExifFields.IsField).ToDictionary(name => name, name => $"{image.Get(name)}")
-                : null,
+            Exif = has(InfoParts.Exif) ? ReadExif(image) : null,
             Iptc = has(InfoParts.Iptc) ? GetBlob(image, IptcField) : null,
             Xmp = has(InfoParts.Xmp) ? GetBlob(image, XmpField) : null,
         };
+    }
+
+    private static Dictionary<string, string> ReadExif(Image image)
+    {
+        var names = image.GetFields().Where(ExifFields.IsField);
+        var fields = names.ToDictionary(name => name, name => $"{image.Get(name)}");
+        ExifResolution.Restore(fields, GetBlob(image, ExifField));
+        return fields;
     }
 
     private static ImageMetadata AnalyzePixels(WorkingImage picture, InfoRequest request, ImageMetadata found)
