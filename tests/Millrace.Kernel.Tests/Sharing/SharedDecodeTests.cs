@@ -1,4 +1,5 @@
 using Millrace.Imaging.Conversions;
+using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
 
@@ -50,6 +51,17 @@ public sealed class SharedDecodeTests
         var photo = TestFiles.Photo("p16-fossa.jpg");
 
         await AssertSameAsync(photo[..(photo.Length * 9 / 10)]);
+    }
+
+    // The decoders report neither kind of damage as an error.
+    [Fact]
+    public async Task SharedDecode_WithDamageAtTheEnd_MatchesSeparateRequests()
+    {
+        var picture = Raster.Noise(128, 128);
+        string[][] jobs = [["width=100&format=png&resampling=cubic", "width=90&format=png&resampling=cubic"]];
+
+        await AssertSameAsync(picture.Encode(ImageMagick.MagickFormat.Jpeg)[..^20], jobs);
+        await AssertSameAsync(TiffFile.CreateStreamable(picture, isTiled: true)[..^20], jobs);
     }
 
     // Only blurring finds the small face, and a rotation adds a second search.

@@ -30,7 +30,7 @@ internal sealed class Converter
     {
         _limits = limits;
         Vips.Initialize();
-        TiffWarnings.Listen();
+        DecoderWarnings.Listen();
     }
 
     /// <inheritdoc cref="KernelSettings.VideoTime"/>
@@ -105,14 +105,12 @@ internal sealed class Converter
     {
         try
         {
-            TiffWarnings.DamageDetected = false;
             var bytes = GetArray(request.Source);
             using var source = new SourceScaler(bytes, header, _limits, pixels, keepsDamaged);
-            var outcome = request.Operation == KernelOperation.Inspect
+            return request.Operation == KernelOperation.Inspect
                 ? CheckPage(request.Workload, header)
                     ?? ImageInspector.Inspect(bytes, header, request.Info, source.CreatePreview)
                 : CheckTransform(request.Transform, header) ?? RunPipeline(request, source, keepsDamaged);
-            return TiffWarnings.DamageDetected && !keepsDamaged ? VipsFailures.Damaged : outcome;
         }
         catch (ImageDecodeException exception)
         {
@@ -133,7 +131,7 @@ internal sealed class Converter
         using (picture)
         {
             SourceMetadata.AddUnreadNotices(picture, transform.Metadata, header.Format, request.Source.Span);
-            var outcome = Finish(picture, request with { Transform = zoomed }, facts, keepsDamaged);
+            var outcome = Finish(picture, source, request with { Transform = zoomed }, facts, keepsDamaged);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= source.Warnings | FaceSearch.GetWarnings(transform);
             if (transform.KeepsHdr && source.IsToneMapped) image.Warnings |= ImageWarnings.Hdr;
@@ -143,21 +141,23 @@ internal sealed class Converter
 
     // Applies the steps that follow scaling.
     private ConversionOutcome Finish(
-        WorkingImage picture, ConversionRequest request, RouteFacts facts, bool keepsDamaged)
+        WorkingImage picture, SourceScaler source, ConversionRequest request, RouteFacts facts, bool keepsDamaged)
     {
         var transform = request.Transform;
         var hasGain =
             transform.KeepsHdr && HdrProbe.Detect(request.Source.Span, facts.Source.Format) == HdrKind.GainMap;
+        if (hasGain) source.Complete(picture);
         using var gain =
             hasGain ? GainMapStage.Start(picture, GetArray(request.Source), transform, facts, _limits) : null;
         gain?.Follow(transform);
         var format = facts.Format;
         var target = new StepTarget(
             picture, transform, () => format = Encoder.ChooseBackgroundFormat(picture, transform, facts.Format),
-            () => WatermarkStage.Apply(picture, gain, request, _limits, keepsDamaged));
+            () => WatermarkStage.Apply(picture, source, gain, request, _limits));
         target.Apply(ConversionSteps.GetActive(transform));
         var made = gain?.Encode(picture, transform, facts)
             ?? Encoder.Encode(picture, transform, facts with { Format = format });
+        source.Verify();
         if (!keepsDamaged) made = SourceReuse.Choose(made, picture, request, facts.Source);
         var image = new ConvertedImage(
             made.Bytes, made.Format, picture.Width, picture.Height, picture.Frames, facts.Source, release: null)

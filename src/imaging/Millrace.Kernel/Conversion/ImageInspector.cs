@@ -56,11 +56,13 @@ internal static class ImageInspector
         var found = Read(image, request);
         if (isSelected) found = found with { Width = image.Width, Height = image.Height };
         if (request.Parts.HasFlag(InfoParts.Transparency))
-            found = found with { HasTransparency = IsTransparent(image) };
+            found = found with { HasTransparency = image.HasAlpha() && IsTransparent(readable, inner, small) };
         if (!request.NeedsPixels) return found;
         using var source = SourceImage.Open(readable, inner, small, framesUsed: 1);
         using var picture = Scaler.Scale(source, small);
-        return AnalyzePixels(picture, request, found);
+        found = AnalyzePixels(picture, request, found);
+        source.Verify();
+        return found;
     }
 
     private static ImageMetadata InspectVector(byte[] bytes, ImageHeader header, InfoRequest request)
@@ -127,6 +129,15 @@ internal static class ImageInspector
             Blurhash = request.BlurhashX > 0 ? Blurhash.Encode(pixels, request.BlurhashX, request.BlurhashY) : null,
             Thumbhash = has(InfoParts.Thumbhash) ? Thumbhash.Encode(pixels) : null,
         };
+    }
+
+    private static bool IsTransparent(byte[] bytes, ImageHeader header, Transform transform)
+    {
+        using var source = SourceImage.Open(bytes, header, transform, framesUsed: 1);
+        using var image = source.Read(source.Width, source.Height);
+        var isTransparent = IsTransparent(image);
+        source.Verify();
+        return isTransparent;
     }
 
     private static bool IsTransparent(Image image)

@@ -51,7 +51,7 @@ internal sealed class SourceScaler(
         var lifted = limits with { OutputSideMax = Transform.SideMax, OutputPixelsMax = long.MaxValue };
         using var scaler = new SourceScaler(bytes, header, lifted, pixels, keepsDamaged);
         var preview = scaler.Scale(transform, faces: []).Picture;
-        preview.Materialize();
+        scaler.Complete(preview);
         return preview;
     }
 
@@ -67,6 +67,19 @@ internal sealed class SourceScaler(
         bool IsAllowed(IPlanarSource source, ScalePlan plan) => CheckOutputSize(
             plan, frames: 1, facts.Format, size => ConverterMemory.Estimate(source, transform, facts.Format, size))
             is null;
+    }
+
+    /// <summary>Evaluates and verifies the image, so that any later failure belongs to another file.</summary>
+    public void Complete(WorkingImage picture)
+    {
+        picture.Materialize();
+        Verify();
+    }
+
+    /// <inheritdoc cref="SourceImage.Verify"/>
+    public void Verify()
+    {
+        foreach (var source in _sources.OfType<SourceImage>()) source.Verify();
     }
 
     public void Dispose() => _sources.ForEach(source => source.Dispose());

@@ -21,7 +21,7 @@ internal static class VipsFailures
     // Phrases in libheif errors that indicate missing or corrupt pixel data.
     private static readonly string[] HeifDamagePhrases = ["Decoder plugin", "end of file", "size"];
 
-    public static ConversionOutcome Damaged { get; } = ConversionOutcome.From(
+    private static ConversionOutcome Damaged { get; } = ConversionOutcome.From(
         ConversionFailure.Damaged, "The image is damaged: its pixel data is truncated or cannot be decoded.");
 
     /// <summary>Returns the failure to report for an error.</summary>

@@ -13,20 +13,14 @@ internal static class WatermarkStage
 {
     /// <exception cref="ImageDecodeException">The source image or a watermark cannot be read.</exception>
     public static void Apply(
-        WorkingImage picture, GainMapStage? gain, ConversionRequest request, ImageLimits limits, bool keepsDamaged)
+        WorkingImage picture, SourceScaler source, GainMapStage? gain, ConversionRequest request, ImageLimits limits)
     {
-        // Decode the source image first so that any later failure can be attributed to a watermark.
-        picture.Materialize();
-        if (TiffWarnings.DamageDetected && !keepsDamaged)
-            throw new ImageDecodeException(ConversionFailure.Damaged, VipsFailures.Damaged.Reason);
-
+        source.Complete(picture);
         var (images, index) = (WatermarkImages.Unpack(request.Watermark.Span), 0);
         foreach (var watermark in request.Transform.GetWatermarks())
         {
-            TiffWarnings.DamageDetected = false;
             var bytes = watermark.IsText ? [] : images[Math.Min(index++, images.Count - 1)];
             if (Draw(picture, gain, watermark, bytes, request.Transform, limits) is not { } reason) continue;
-            TiffWarnings.DamageDetected = false;
             throw new ImageDecodeException(ConversionFailure.WatermarkUnreadable, reason);
         }
     }
@@ -41,7 +35,6 @@ internal static class WatermarkStage
         try
         {
             using var overlay = WatermarkLayer.Load(picture, watermark, bytes, check.Header, transform.Centering);
-            if (TiffWarnings.DamageDetected) return DescribeFailure(watermark);
             WatermarkLayer.Apply(picture, overlay, transform.Color);
             gain?.Cover(overlay);
             return null;

@@ -7,12 +7,13 @@ namespace Millrace.Kernel.Decode;
 
 /// <summary>
 /// A source image whose header libvips has read but whose pixels are not decoded yet. To avoid opening it twice, a JPEG
-/// is opened with the shrink factor that the output needs, based on the probed dimensions. Dispose the instance after
-/// the pixels have been read.
+/// is opened with the shrink factor that the output needs, based on the probed dimensions. After the pixels have been
+/// read, call <see cref="Verify"/> and dispose the instance.
 /// </summary>
 internal sealed class SourceImage : IDisposable
 {
     private const int Upright = 1;
+    private const string Tolerant = "fail_on=none";
     private const int FirstTransposedOrientation = 5;
 
     // Pins the bytes, which libvips reads in place. Must not be disposed until all pixels have been read.
@@ -23,6 +24,7 @@ internal sealed class SourceImage : IDisposable
     private readonly double _scale;
     private readonly DecodeCache? _pixels;
     private readonly bool _scalesWebp;
+    private readonly UnreadRows _unread;
     private Image? _opened;
 
     private SourceImage(
@@ -32,6 +34,7 @@ internal sealed class SourceImage : IDisposable
     {
         (_encoded, _prepared, _failOn) = (encoded, prepared, failOn);
         (_header, _opened, _scale) = (header, opened, scale);
+        _unread = new(header);
         Frames = several ? Math.Max(1, opened.Height / opened.PageHeight) : 1;
         _pixels = Frames == 1 ? pixels : null;
         Orientation = transform.AutoOrient && Frames == 1 ? GetOrientation(opened) : Upright;
@@ -101,11 +104,12 @@ internal sealed class SourceImage : IDisposable
         var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
         // The intermediate file of an animated PNG can have fewer frames, because identical frames are merged.
         var frames = several ? Math.Min(framesUsed, header.Frames) : 1;
-        var failOn = keepsDamaged ? "fail_on=none" : GetFailOnOption(header.Format);
+        var failOn = keepsDamaged ? Tolerant : GetFailOnOption(header.Format);
         var scale = 1.0 / DecodeSize.GetShrinkFactor(header, transform);
         var prepared = SourceNormalizer.Create(bytes, header, pixels, transform.Thumbnail);
         var encoded = NetVips.Source.NewFromMemory(prepared.Bytes);
         Image? image = null;
+        DecoderWarnings.Reset();
         try
         {
             image = PageSelector.Open(prepared, header, transform, failOn);
@@ -145,21 +149,61 @@ internal sealed class SourceImage : IDisposable
     public Image Read(int width, int height)
     {
         var scale = GetLoadScale(width, height);
-        var options = BuildLoadOptions(_failOn, _header.Format, Frames, scale);
-        return _pixels?.Read(scale, () => Load(_encoded, _prepared, options)) ?? TakeOrLoad(scale, options);
+        return _pixels?.Read(scale, () => Decode(scale)) ?? (IsPageSelection ? ReadWhole() : Stream(scale));
     }
 
     /// <summary>Returns the full-size image for random access. The caller must dispose it.</summary>
     public Image ReadWhole()
     {
         var options = BuildLoadOptions(_failOn, _header.Format, Frames, 1);
-        return IsPageSelection ? TakeOrLoad(1, options) : Load(_encoded, _prepared, options, Enums.Access.Random);
+        return UnreadRows.IncludeAll(
+            IsPageSelection ? TakeOrLoad(1, options) : Load(_encoded, _prepared, options, Enums.Access.Random));
     }
+
+    /// <summary>Decodes and verifies all rows of an 8-bit image.</summary>
+    public void ReadRows(Action<ReadOnlySpan<byte>> consumer)
+    {
+        using var image = TakeOrLoad(1, BuildLoadOptions(_failOn, _header.Format, Frames, 1));
+        ImageRows.Read(image, consumer);
+        Verify();
+    }
+
+    /// <summary>Checks the whole image for damage. Call this after the last use of its pixels.</summary>
+    /// <exception cref="VipsException">The image is damaged, and was not opened to keep the damage.</exception>
+    public void Verify()
+    {
+        if (_failOn == Tolerant) return;
+        _unread.Read();
+        DecoderWarnings.Check();
+    }
+
+    /// <summary>Records that another decoder has read all rows, so that they are not decoded again.</summary>
+    public void MarkAsRead() => _unread.Dispose();
 
     public void Dispose()
     {
+        _unread.Dispose();
         _opened?.Dispose();
         _encoded.Dispose();
+    }
+
+    private Image Decode(double scale)
+    {
+        using var streamed = Stream(scale);
+        using var pixels = streamed.CopyMemory();
+        Verify();
+        return pixels.Copy();
+    }
+
+    private Image Stream(double scale)
+    {
+        var options = BuildLoadOptions(_failOn, _header.Format, Frames, scale);
+        var (height, shrink) = (IsTransposed ? Width : Height, (int)(1 / scale));
+        if (_header.Format != ImageFormat.Jpeg || !ReducedJpeg.SkipsLastBlocks(height, shrink))
+            return _unread.Track(TakeOrLoad(scale, options));
+        var file = ReducedJpeg.AddRow(_prepared.Bytes, height, shrink);
+        using var taller = _unread.Track(_prepared.Apply(Image.NewFromBuffer(file, options, Enums.Access.Sequential)));
+        return taller.ExtractArea(0, 0, taller.Width, height / shrink);
     }
 
     // libwebp's scaler would blend the frames of an animation, and mix in the colors of invisible pixels.
@@ -188,7 +232,7 @@ internal sealed class SourceImage : IDisposable
 
     /// <summary>
     /// Returns the libvips option that makes loading fail on any decoding error or warning, so that partial images are
-    /// rejected. For TIFF, most warnings are harmless, so <see cref="TiffWarnings"/> checks them separately.
+    /// rejected. For TIFF, most warnings are harmless, so <see cref="DecoderWarnings"/> checks them instead.
     /// </summary>
     private static string GetFailOnOption(ImageFormat format) =>
         format == ImageFormat.Tiff ? "fail_on=error" : "fail_on=warning";

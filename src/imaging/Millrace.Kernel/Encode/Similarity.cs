@@ -34,6 +34,7 @@ internal static class Similarity
     /// <param name="height">The height of the first frame.</param>
     public static double ComputeDssim(Image original, byte[] encoded, int height)
     {
+        DecoderWarnings.Save();
         var (readable, _) = ExternalCodecs.Open(encoded, HeaderProbe.Read(encoded).Header!, framesUsed: 1);
         using var decoded = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
         using var found = ExtractLuminance(decoded, height);

@@ -37,6 +37,9 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
 
     public int PixelBytes => pixelBytes;
 
+    /// <summary>Whether <see cref="ReadRows(Func{ReadOnlySpan{byte}, bool})"/> has succeeded.</summary>
+    public bool IsDecoded { get; private set; }
+
     public static PngSource? Open(byte[] bytes, ImageHeader header)
     {
         // The bit depth, color type, compression, filter and interlace method follow the size.
@@ -67,7 +70,7 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     }
 
     /// <summary>Decodes all rows. Returns false if the data is corrupt or the consumer rejects a row.</summary>
-    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer) => ReadRows(consumer, header.Height);
+    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer) => IsDecoded = ReadRows(consumer, header.Height);
 
     private bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer, int count)
     {

@@ -17,8 +17,10 @@ internal sealed class TiffSource(byte[] bytes, ImageHeader header, SampleLayout 
     // Only a few strips or rows of tiles are in memory.
     public int PixelBytes => 1;
 
-    public static TiffSource? Open(byte[] bytes, ImageHeader header) => Read(bytes, header, (source, image) =>
-        image is { Format: Enums.BandFormat.Uchar }
+    public static TiffSource? Open(byte[] bytes, ImageHeader header) => Read(bytes, header, source =>
+    {
+        using var image = source.Read(source.Width, source.Height);
+        return image is { Format: Enums.BandFormat.Uchar }
             and ({ Bands: 3, Interpretation: Enums.Interpretation.Srgb }
                 or { Bands: 1, Interpretation: Enums.Interpretation.Bw })
             ? new TiffSource(
@@ -27,16 +29,20 @@ internal sealed class TiffSource(byte[] bytes, ImageHeader header, SampleLayout 
             {
                 Profile = Colors.GetProfile(image),
             }
-            : null);
+            : null;
+    });
 
-    public CopyrightNotices ReadNotices() =>
-        Read(bytes, header, (_, image) => SourceMetadata.ReadNotices(image)) ?? CopyrightNotices.None;
+    public CopyrightNotices ReadNotices() => Read(bytes, header, source =>
+    {
+        using var image = source.Read(source.Width, source.Height);
+        return SourceMetadata.ReadNotices(image);
+    }) ?? CopyrightNotices.None;
 
     public PlanarImage? Resize(Framing framing) =>
         Resize(framing, new TiffRows(bytes, layout.Width, layout.Height, layout.IsGray ? 1 : 3).Read)
-        ?? Read(bytes, header, (_, image) => Resize(framing, consumer =>
+        ?? Read(bytes, header, source => Resize(framing, consumer =>
         {
-            ImageRows.Read(image, consumer);
+            source.ReadRows(consumer);
             return true;
         }));
 
@@ -50,13 +56,12 @@ internal sealed class TiffSource(byte[] bytes, ImageHeader header, SampleLayout 
     }
 
     // Returns null if the file is corrupt.
-    private static T? Read<T>(byte[] bytes, ImageHeader header, Func<SourceImage, Image, T?> read) where T : class
+    private static T? Read<T>(byte[] bytes, ImageHeader header, Func<SourceImage, T?> read) where T : class
     {
         try
         {
             using var source = SourceImage.Open(bytes, header, Transform.None, framesUsed: 1);
-            using var image = source.Read(source.Width, source.Height);
-            return read(source, image);
+            return read(source);
         }
         catch (VipsException)
         {

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;
 
@@ -46,6 +47,7 @@ internal static class KeptProfile
     {
         using var absolute = overlay.Image.IccImport(inputProfile: Colors.SrgbProfile, intent: Enums.Intent.Relative);
         using var tagged = Colors.WithProfile(absolute, profile);
+        DecoderWarnings.Save();
         try
         {
             overlay.Apply(_ => tagged.IccExport(intent: Enums.Intent.Relative, blackPointCompensation: true));

@@ -94,8 +94,7 @@ internal static class Scaler
         var isCmyk = source.Frames == 1 && picture.Image.Interpretation == Enums.Interpretation.Cmyk;
         if (isCmyk) ConvertInks(picture, source, across, down, interpolation);
         // Frames are stacked vertically and decoded in order. Resize each one separately so that they do not blend.
-        if (source.Frames == 1)
-            picture.Apply(image => Resampling.Resize(image, across, down, interpolation, OpenRgbaPng(source)));
+        if (source.Frames == 1) ResizeStill(picture, source, across, down, interpolation);
         else picture.ApplyToFrames(frame => ResizeToMemory(frame, across, down, interpolation));
         if (!isCmyk) picture.Apply(image => ConvertColors(image, source));
         if (!source.IsOriented) return picture;
@@ -112,6 +111,14 @@ internal static class Scaler
         if (picture.Width > 3 * width && picture.Height > 3 * height)
             picture.Apply(image => Resampling.Resize(image, 2 * width, 2 * height, interpolation));
         picture.Apply(image => ConvertColors(image, source));
+    }
+
+    private static void ResizeStill(
+        WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation)
+    {
+        var png = OpenRgbaPng(source);
+        picture.Apply(image => Resampling.Resize(image, width, height, interpolation, png));
+        if (png is { IsDecoded: true }) source.MarkAsRead();
     }
 
     private static PngSource? OpenRgbaPng(SourceImage source) =>

@@ -34,7 +34,9 @@ internal static class WatermarkLayer
             return Place(picture, watermark, RenderVector(picture, watermark, drawing), centering);
         }
         using var source = SourceImage.Open(bytes, header, Transform.None, framesUsed: 1);
-        return Place(picture, watermark, DecodeImage(picture, watermark, source), centering);
+        var overlay = Place(picture, watermark, DecodeImage(picture, watermark, source), centering);
+        source.Verify();
+        return overlay;
     }
 
     public static void Apply(WorkingImage picture, WatermarkOverlay overlay, ColorPolicy color)
@@ -168,7 +170,7 @@ internal static class WatermarkLayer
         using var wide = image.Embed(
             border, border, image.Width + (2 * border), image.Height + (2 * border), extend: Enums.Extend.Black);
         using var alpha = wide.ExtractBand(3);
-        using var blurred = alpha.Gaussblur(sigma);
+        using var blurred = GaussianBlur.Apply(alpha, sigma);
         using var black = wide.NewFromImage(0, 0, 0);
         using var joined = black.Bandjoin(blurred);
         using var shadow = joined.Copy(interpretation: image.Interpretation);

@@ -26,12 +26,12 @@ internal sealed class DecodeCache : IDisposable
 
     /// <summary>Returns the decoded pixels, decoding them if they are not cached at this scale.</summary>
     /// <param name="scale">The scale factor that the decoder applies.</param>
-    /// <param name="load">Opens the source image at that scale for sequential access.</param>
+    /// <param name="decode">Decodes the source image at that scale into memory.</param>
     /// <returns>
-    /// An image that the caller must dispose, or null if decoding fails. The caller can then decode without the cache,
-    /// which may succeed if the transform needs only an undamaged part of the image.
+    /// An image that the caller must dispose, or null if decoding fails. The caller then decodes without the cache, and
+    /// reports the same error as a separate conversion.
     /// </returns>
-    public Image? Read(double scale, Func<Image> load)
+    public Image? Read(double scale, Func<Image> decode)
     {
         if (_isDamaged) return null;
         if (_pixels is null || scale != _scale)
@@ -39,8 +39,7 @@ internal sealed class DecodeCache : IDisposable
             Dispose();
             try
             {
-                using var opened = load();
-                (_pixels, _scale) = (opened.CopyMemory(), scale);
+                (_pixels, _scale) = (decode(), scale);
             }
             catch (VipsException)
             {

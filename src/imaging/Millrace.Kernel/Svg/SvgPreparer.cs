@@ -87,6 +87,7 @@ internal sealed class SvgPreparer
         }
         using var picture = Scaler.Scale(source, Transform.None);
         var png = picture.Image.PngsaveBuffer(compression: 1, keep: Enums.ForeignKeep.None);
+        source.Verify();
         return DataUrl.Encode(png, ImageFormat.Png);
     }
 
@@ -96,6 +97,7 @@ internal sealed class SvgPreparer
         {
             using var image = source.Read(source.Width, source.Height);
             _ = image.Avg();
+            source.Verify();
             return false;
         }
         catch (VipsException)

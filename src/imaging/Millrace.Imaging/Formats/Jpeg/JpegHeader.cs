@@ -96,7 +96,7 @@ internal static class JpegHeader
     /// Returns the position after a segment, or the end of the data if the segment is truncated. The segment length
     /// includes the length field.
     /// </summary>
-    private static int SkipSegment(ByteReader reader, int position) => reader.TryUInt16(position, out var length)
+    internal static int SkipSegment(ByteReader reader, int position) => reader.TryUInt16(position, out var length)
         ? Math.Min(position + Math.Max((int)length, 2), reader.Length)
         : reader.Length;
 

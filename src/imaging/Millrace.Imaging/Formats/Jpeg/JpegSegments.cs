@@ -36,6 +36,18 @@ public static class JpegSegments
         return [];
     }
 
+    /// <summary>Returns the position of the height in the frame header of a file that has been probed.</summary>
+    public static int FindHeight(ReadOnlySpan<byte> bytes)
+    {
+        var position = 2;
+        while (JpegHeader.NextMarker(bytes, ref position) is { } marker && !JpegHeader.IsFrameHeader(marker))
+        {
+            if (!JpegHeader.IsStandaloneMarker(marker)) position = JpegHeader.SkipSegment(new(bytes), position);
+        }
+        // The height follows the segment's length and the sample precision.
+        return position + 3;
+    }
+
     /// <summary>Returns a complete segment, or an empty array if the content is null or does not fit.</summary>
     public static byte[] Build(byte code, ReadOnlySpan<byte> name, byte[]? content) =>
         name.Length + content?.Length is { } length and <= BodyBytesMax
