@@ -5,6 +5,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Tests.Http.Callers;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;
 
@@ -75,6 +76,33 @@ public sealed class OriginalEndpointTests
         Assert.Equal("422 too-many-pixels", (await server.PutAsync("a.png", int.MaxValue)).Outcome);
 
         Assert.Empty(server.Keys.Server.Keys);
+    }
+
+    [Fact]
+    public async Task Put_OfADamagedImageWithItsEndMarker_IsRejected()
+    {
+        var converter = new FakeConverter(Converters.Failing(ConversionFailure.Damaged));
+        await using var server = await OriginalsServer.StartAsync(
+            services: added => added.AddSingleton<IConverter>(converter));
+
+        Assert.Equal("422 damaged", (await server.PutAsync("a.png", 1)).Outcome);
+        Assert.Empty(server.Keys.Server.Keys);
+    }
+
+    [Fact]
+    public async Task Put_OfAnAnimationWithADamagedLaterFrame_IsRejected()
+    {
+        var converter = new FakeConverter((request, _) => Task.FromResult(ConversionOutcome.From(
+            request.Transform.GetMaxOutputFrames(ImageFormat.Gif) > 1
+                ? ConversionFailure.Damaged
+                : ConversionFailure.QueueFull,
+            "The reason.")));
+        await using var server = await OriginalsServer.StartAsync(
+            services: added => added.AddSingleton<IConverter>(converter));
+
+        var reply = await server.SendAsync("PUT", One, FakeImages.Body(FakeImages.Gif(10, 10, 3)));
+
+        Assert.Equal("422 damaged", reply.Outcome);
     }
 
     [Fact]
