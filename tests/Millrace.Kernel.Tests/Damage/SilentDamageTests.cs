@@ -99,6 +99,23 @@ public sealed class SilentDamageTests(Kernels kernels)
         Assert.Equal([nameof(ConversionFailure.UnsupportedFormat)], verdicts.Values.Distinct());
     }
 
+    // Scanners write an orientation of 0, which libtiff reports as an error and then ignores.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Tiff_WithAnInvalidOrientation_IsAcceptedByEveryRequest(bool isTiled)
+    {
+        using var image = Picture.ToMagick();
+        (image.HasAlpha, image.Depth) = (false, 8);
+        if (isTiled) image.Settings.SetDefine(MagickFormat.Tiff, "tile-geometry", "48x48");
+        var file = image.ToByteArray(MagickFormat.Tiff);
+        file[file.AsSpan().LastIndexOf<byte>([0x12, 1, 3, 0, 1, 0, 0, 0]) + 8] = 0;
+
+        var verdicts = await Verdicts.CollectAsync(kernels, file);
+
+        Assert.Equal([Verdicts.Accepted], verdicts.Values.Distinct());
+    }
+
     private static byte[] Create(string kind) => kind switch
     {
         "cut tiles" => Tiles[..^20],

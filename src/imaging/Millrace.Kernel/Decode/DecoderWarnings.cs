@@ -4,8 +4,8 @@ namespace Millrace.Kernel.Decode;
 
 /// <summary>
 /// Detects the damage that libjpeg and libtiff report without making libvips fail: a warning in the last rows of a
-/// JPEG, an unreadable TIFF tile, and the TIFF warnings that concern pixels instead of tags. The reports are global, so
-/// check one image before opening the next.
+/// JPEG, an unreadable TIFF strip or tile, and the TIFF warnings that concern pixels instead of tags.
+/// The reports are global, so check one image before opening the next.
 /// </summary>
 internal static class DecoderWarnings
 {
@@ -40,7 +40,7 @@ internal static class DecoderWarnings
     {
         // This constructor moves the error buffer into the message.
         var errors = new VipsException("").Message;
-        if (Array.Exists(Domains, name => errors.Contains(name, StringComparison.Ordinal))) Report ??= errors;
+        if (Array.Exists(errors.Split('\n'), IsAboutPixels)) Report ??= errors;
     }
 
     /// <exception cref="VipsException">A decoder has reported damage since the last reset or check.</exception>
@@ -50,5 +50,12 @@ internal static class DecoderWarnings
         if (Report is not { } report) return;
         Report = null;
         throw new VipsException(report);
+    }
+
+    // libtiff quotes the name of an invalid tag that it ignores. A full buffer ends in dots, and can hide any error.
+    private static bool IsAboutPixels(string line)
+    {
+        if (!Array.Exists(Domains, name => line.StartsWith(name, StringComparison.Ordinal))) return false;
+        return !line.Contains(" for \"", StringComparison.Ordinal) || line.EndsWith("...", StringComparison.Ordinal);
     }
 }

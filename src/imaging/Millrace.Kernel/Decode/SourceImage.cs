@@ -232,10 +232,10 @@ internal sealed class SourceImage : IDisposable
 
     /// <summary>
     /// Returns the libvips option that makes loading fail on any decoding error or warning, so that partial images are
-    /// rejected. For TIFF, most warnings are harmless, so <see cref="DecoderWarnings"/> checks them instead.
+    /// rejected. For TIFF, many of them are harmless, so <see cref="DecoderWarnings"/> checks them instead.
     /// </summary>
     private static string GetFailOnOption(ImageFormat format) =>
-        format == ImageFormat.Tiff ? "fail_on=error" : "fail_on=warning";
+        format == ImageFormat.Tiff ? "fail_on=truncated" : "fail_on=warning";
 
     private static string BuildLoadOptions(string options, ImageFormat format, int frames, double scale)
     {

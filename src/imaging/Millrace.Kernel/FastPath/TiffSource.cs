@@ -20,6 +20,8 @@ internal sealed class TiffSource(byte[] bytes, ImageHeader header, SampleLayout 
     public static TiffSource? Open(byte[] bytes, ImageHeader header) => Read(bytes, header, source =>
     {
         using var image = source.Read(source.Width, source.Height);
+        // An error in the directories must not depend on which decoder reads the pixels.
+        DecoderWarnings.Check();
         return image is { Format: Enums.BandFormat.Uchar }
             and ({ Bands: 3, Interpretation: Enums.Interpretation.Srgb }
                 or { Bands: 1, Interpretation: Enums.Interpretation.Bw })
