@@ -47,6 +47,27 @@ public sealed class HttpOriginTests
         Assert.Equal("source-failed", (await sources.FetchFailureAsync("/a")).Problem.Kind.Code);
     }
 
+    [Theory]
+    [InlineData("bytes 0-199/200", true)]
+    [InlineData("bytes 0-199/201", false)]
+    [InlineData("bytes 1-200/201", false)]
+    [InlineData("bytes 0-299/300", false)]
+    [InlineData("bytes 0-199/*", false)]
+    [InlineData(null, false)]
+    public async Task Fetch_UnrequestedRange_IsAcceptedOnlyIfItIsTheWholeFile(string? range, bool isAccepted)
+    {
+        var file = FakeImages.Png(bytes: 200);
+        await using var origin = await Origin.StartAsync(context =>
+        {
+            (context.Response.StatusCode, context.Response.Headers.ContentRange) = (206, range);
+            context.Response.ContentLength = file.Length;
+            return context.Response.Body.WriteAsync(file).AsTask();
+        });
+        using var sources = new SourceHarness(origin);
+
+        Assert.Equal(isAccepted ? file : null, (await sources.FetchAsync("/a")).Body);
+    }
+
     [Fact]
     public async Task Fetch_FollowsTenRedirects()
     {

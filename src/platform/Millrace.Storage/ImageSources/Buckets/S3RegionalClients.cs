@@ -78,7 +78,7 @@ internal sealed partial class S3RegionalClients(BucketSourceOptions options, AWS
         {
             var region = _regionsByBucket.GetValueOrDefault(bucket, _defaultRegion);
             if (_clientsByRegion.TryGetValue(region, out var client)) return client;
-            return _clientsByRegion[region] = S3ClientFactory.Create(
+            return _clientsByRegion[region] = S3ClientFactory.CreateReader(
                 new() { Endpoint = options.Endpoint, Region = region, PathStyle = options.PathStyle },
                 GetCredentials());
         }

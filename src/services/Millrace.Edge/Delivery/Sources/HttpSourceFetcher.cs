@@ -31,13 +31,20 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
         var version = SourceVersionReader.Read(response, time.GetUtcNow());
         if (response.Status == HttpStatusCode.NotModified && fetch.Read.Known is { CanBeAskedFor: true } known)
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
-        if (response.Status != HttpStatusCode.OK && !IsRequestedRange(response, fetch.Read))
-            return FromStatus((int)response.Status);
+        if (!IsWholeFile(response) && !IsRequestedRange(response, fetch.Read)) return FromStatus((int)response.Status);
         var outcome = await ReadAsync(fetch, response, version, cancellationToken);
         return sent.IsRedirected && version.MediaType == MediaTypeNames.Text.Html
             && outcome.Result is SourceFetchResult.Fetched page
                 ? outcome with { Result = page with { IsRedirectedToPage = true } }
                 : outcome;
+    }
+
+    // Some origins answer 206 even to a request without a range.
+    private static bool IsWholeFile(OutboundResponse response)
+    {
+        if (response.Status != HttpStatusCode.PartialContent) return response.Status == HttpStatusCode.OK;
+        return response.ContentHeaders.ContentRange is { From: 0, To: { } last, Length: { } length }
+            && last == length - 1 && (response.ContentHeaders.ContentLength ?? length) == length;
     }
 
     private static bool IsRequestedRange(OutboundResponse response, SourceRead read) =>
@@ -85,7 +92,7 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
         try
         {
             var length = decoder is null ? response.ContentHeaders.ContentLength : null;
-            var result = response.Status == HttpStatusCode.PartialContent
+            var result = IsRequestedRange(response, fetch.Read)
                 ? await fetch.Read.ReadRangeAsync(
                     response.Content, response.ContentHeaders.ContentRange?.Length, version, cancellationToken)
                 : await fetch.Read.ReadBodyAsync(decoder ?? response.Content, length, version, cancellationToken);
