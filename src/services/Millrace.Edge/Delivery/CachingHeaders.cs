@@ -48,7 +48,7 @@ internal static class CachingHeaders
         }
         else
         {
-            var origin = CacheDirectives.Parse(source.CacheControl);
+            var origin = GetDirectives(request, source, options);
             var (ttl, directive) = GetPolicy(request, origin, options);
             headers.CacheControl = GetOwnHeader(origin, status, remaining < ttl ? remaining.Value : ttl, directive);
         }
@@ -59,6 +59,14 @@ internal static class CachingHeaders
     {
         headers.CacheControl = ttl > TimeSpan.Zero ? Format("public, max-age", ToSeconds(ttl)) : "no-store";
         if (ttl > TimeSpan.Zero) headers["Fallback-Image"] = "1";
+    }
+
+    // The operator's setting must not publish the images of tenants.
+    private static CacheDirectives GetDirectives(
+        ImageRequest request, SourceVersion source, ImageServingOptions options)
+    {
+        var origin = CacheDirectives.Parse(source.CacheControl);
+        return !origin.IsStorable && options.IgnorePrivate && request.Owner.Sources.IsServer ? default : origin;
     }
 
     private static CachePolicy GetPolicy(ImageRequest request, CacheDirectives origin, ImageServingOptions options)

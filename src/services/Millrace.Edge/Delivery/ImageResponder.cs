@@ -11,7 +11,7 @@ namespace Millrace.Edge.Delivery;
 /// <summary>Meters a result and sends it. Usage is recorded before the first byte of the response.</summary>
 internal sealed class ImageResponder(
     RequestMetering metering, EdgeMetrics metrics, ResponseBodyWriter writer, IOptions<ImageServingOptions> options,
-    TimeProvider time)
+    PrivateSourceWarning privateSources, TimeProvider time)
 {
     /// <summary>Sends the response, or returns the error to send instead.</summary>
     /// <param name="usage">The request's usage and log record, which this method completes.</param>
@@ -106,6 +106,7 @@ internal sealed class ImageResponder(
         CachingHeaders.Set(headers, response.Request, representation.Version, status, options.Value, time.GetUtcNow());
         headers[CachingHeaders.StatusHeader] = CachingHeaders.FormatStatus(status, response.Shared.IsCollapsed);
         ImageResponseHeaders.SetDialectHeaders(headers, response.Request, status, format);
+        privateSources.Check(response.Request, representation.Version);
     }
 
     private readonly record struct Response(

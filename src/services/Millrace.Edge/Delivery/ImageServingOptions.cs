@@ -74,6 +74,13 @@ public sealed record ImageServingOptions : IValidatableObject
     public bool PassCacheControl { get; init; }
 
     /// <summary>
+    /// Whether the server's own URLs are public for <c>Ttl</c> even if the origin sends <c>private</c> or
+    /// <c>no-store</c>, as in imgproxy. CDNs then serve those images to anyone who has the URL. <c>PassCacheControl</c>
+    /// takes precedence. Default: false.
+    /// </summary>
+    public bool IgnorePrivate { get; init; }
+
+    /// <summary>
     /// Whether responses include a <c>Link</c> header with the source URL as the canonical URL. Default: false.
     /// </summary>
     public bool LinkCanonical { get; init; }

@@ -48,6 +48,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<ImageProcessor>();
         services.AddSingleton<ResultFactory>();
         services.AddSingleton<ResponseBodyWriter>();
+        services.AddSingleton<PrivateSourceWarning>();
         services.AddSingleton<ImageResponder>();
         services.AddSingleton<ImageUrlSecret>();
         services.AddSingleton<ImageUrlHandler>();
