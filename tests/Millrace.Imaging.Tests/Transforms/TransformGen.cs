@@ -72,6 +72,7 @@ internal static class TransformGen
         ["trim-color"] = Gen.OneOf("transparent", "fff", "%230a0B12"),
         ["trim-margin"] = Gen.OneOf("0", "7"),
         ["trim-equal"] = Gen.OneOf("none", "horizontal", "vertical", "both"),
+        ["trim-denoise"] = Switch(),
         ["trim-animations"] = Switch(),
         ["padding"] = Gen.OneOf(
             Integer(0, 20), Integer(0, 2).Array[2].Select(Joined), Integer(0, 2).Array[4].Select(Joined)),

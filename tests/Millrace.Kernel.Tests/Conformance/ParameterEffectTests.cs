@@ -34,7 +34,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
         (Box + "&fit=cover&gravity=face", ["face-zoom"]),
         ("face-crop=2", ["face-position"]),
         ("width=100&height=73&fit=cover&format=jpeg", ["centering"]),
-        ("trim=10", ["trim-color", "trim-equal", "trim-margin", "trim-animations"]),
+        ("trim=10", ["trim-color", "trim-equal", "trim-margin", "trim-denoise", "trim-animations"]),
         ("padding=10&format=png", ["background", "fill"]),
         ("quality=100&format=jpeg", ["max-bytes", "auto-quality"]),
         (Downscale + "&progressive=true", ["optimize-scans"]),
@@ -89,6 +89,8 @@ public sealed class ParameterEffectTests(Kernels kernels)
             [Raster.From(Portraits.Svg(600, 400, (120, 120, 80))).Png()],
         "hdr" => [UltraHdr.Write(Bordered, Noise)],
         "or-source" => [Jpeg],
+        "trim-denoise" =>
+            [Raster.Paint(40, 40, (x, y) => x > 20 || (x, y) == (5, 5) ? ColorAssert.Red : ColorAssert.White).Png()],
         "auto-orient" => [Oriented.Jpeg(Bordered, 6)],
         "on-damage" => [Jpeg[..(Jpeg.Length / 2)]],
         "depth" => [PngFile.Rgb16(Bordered)],

@@ -4,7 +4,7 @@ using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Resizing;
 
-/// <summary>Tests the trim-color, trim-equal and trim-animations parameters.</summary>
+/// <summary>Tests the parameters that modify trimming.</summary>
 public sealed class TrimTests(Kernels kernels)
 {
     // Noise inside a green border (left 5, top 2, right 9, bottom 4), inside a white border of 3 pixels.
@@ -42,6 +42,45 @@ public sealed class TrimTests(Kernels kernels)
         Assert.Equal(0, found.Error(inner.Crop(x, y, width, height)));
     }
 
+    // libvips's find_trim, which imgproxy calls, has this definition.
+    [Theory]
+    [InlineData(MagickFormat.Png24)]
+    [InlineData(MagickFormat.Png32)]
+    public async Task TrimDenoise_KeepsThePixelsWhoseMedianExceedsTheThreshold(MagickFormat format)
+    {
+        var random = new Random(109);
+        for (var sample = 0; sample < 40; sample++)
+        {
+            var (width, height, share) = (random.Next(1, 70), random.Next(1, 30), random.Next(10, 40));
+            var image = Raster.Paint(width, height, (_, _) => new(Pick(share), Pick(share), Pick(share)));
+            var content = Enumerable.Range(0, width * height).Select(at => (X: at % width, Y: at / width))
+                .Where(pixel => HasDistantMedian(image, pixel.X, pixel.Y))
+                .DefaultIfEmpty((X: -1, Y: -1)).ToList();
+            var (left, top) = (content.Min(pixel => pixel.X), content.Min(pixel => pixel.Y));
+            var expected = left < 0 ? image : image.Crop(
+                left, top, content.Max(pixel => pixel.X) - left + 1, content.Max(pixel => pixel.Y) - top + 1);
+
+            var found = await kernels.RasterAsync(image.Encode(format), "trim=10&trim-color=808080&trim-denoise=true");
+
+            Assert.Equal((sample, expected.Width, expected.Height), (sample, found.Width, found.Height));
+            Assert.Equal(0, found.Error(expected));
+        }
+
+        // The levels are on both sides of the threshold.
+        byte Pick(int share) => (byte)(128 + ((random.Next(100) < share ? 11 : 10) * ((2 * random.Next(2)) - 1)));
+    }
+
+    [Fact]
+    public async Task TrimDenoise_IgnoresASpeckInATransparentBorder()
+    {
+        var logo = Raster.Paint(
+            40, 20, (x, y) => x >= 30 || (x, y) == (5, 5) ? new Color(0, 0, 0) : ColorAssert.Clear);
+
+        var found = await kernels.RasterAsync(logo.Png(), "trim=10&trim-denoise=true");
+
+        Assert.Equal((10, 20), (found.Width, found.Height));
+    }
+
     [Fact]
     public async Task TrimMargin_OfAVectorImage_IsInSourceUnits()
     {
@@ -75,6 +114,14 @@ public sealed class TrimTests(Kernels kernels)
         var result = await kernels.ConvertAsync(frames.ToByteArray(MagickFormat.Gif), transform);
 
         Assert.Equal((width, height, 2), (result.Width, result.Height, result.Frames));
+    }
+
+    private static bool HasDistantMedian(Raster image, int x, int y)
+    {
+        var window = Enumerable.Range(0, 9).Select(at => image[
+            Math.Clamp(x - 1 + (at % 3), 0, image.Width - 1), Math.Clamp(y - 1 + (at / 3), 0, image.Height - 1)]);
+        Func<Color, int>[] channels = [color => color.Red, color => color.Green, color => color.Blue];
+        return channels.Any(channel => Math.Abs(window.Select(channel).Order().ElementAt(4) - 128) > 10);
     }
 
     private static MagickImage Frame(Color color) => Raster.Paint(

@@ -152,6 +152,7 @@ internal static class TransformExamples
         ["video-keyframe"] = "video-second=12.5&video-keyframe=true",
         ["hdr"] = "hdr=keep",
         ["centering"] = "crop=200,140&centering=imgproxy",
+        ["trim-denoise"] = "trim=10&trim-denoise=true",
         ["trim-animations"] = "trim=10&trim-animations=false",
         ["dpi"] = "dpi=300",
         ["progressive"] = "format=jpeg&progressive=true",

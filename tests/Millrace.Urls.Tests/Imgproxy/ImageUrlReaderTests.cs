@@ -45,11 +45,11 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/c:0.5:100:so/plain/https://example.com/a.jpg", "crop=50%25%2C100&gravity=south")]
     [InlineData("/s/c:0:100/g:sm/plain/https://example.com/a.jpg", "crop=100%25%2C100&gravity=smart")]
     [InlineData("/s/t:12/rot:-90/fl:1/plain/https://example.com/a.jpg",
-        "rotate=270&flip=horizontal&trim=12&trim-animations=0")]
+        "rotate=270&flip=horizontal&trim=12&trim-denoise=true&trim-animations=0")]
     [InlineData("/s/t:12:fff:1:t/plain/https://example.com/a.jpg",
-        "trim=12&trim-color=fff&trim-equal=both&trim-animations=false")]
+        "trim=12&trim-color=fff&trim-equal=both&trim-denoise=true&trim-animations=false")]
     [InlineData("/s/t:12:ff00ff::1/plain/https://example.com/a.jpg",
-        "trim=12&trim-color=transparent&trim-equal=vertical&trim-animations=false")]
+        "trim=12&trim-color=transparent&trim-equal=vertical&trim-denoise=true&trim-animations=false")]
     [InlineData("/s/c:30:20/car:1.5:1/plain/https://example.com/a.jpg", "crop=30,20&crop-ratio=1.5,grow")]
     [InlineData("/s/car:1.5/mrd:500/plain/https://example.com/a.jpg", "side-limit=500")]
     [InlineData("/s/ar:0/bg:255:0:16/plain/https://example.com/a.jpg", "auto-orient=false&background=ff0010")]
@@ -57,8 +57,8 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/bg:f0a/bg:/plain/https://example.com/a.jpg", "")]
     [InlineData("/s/bl:1.25/sh:0.5/pix:9/plain/https://example.com/a.jpg", "blur=1.25&sharpen=0.5&pixelate=9")]
     [InlineData("/s/bl:0.2/sh:0.2/pbl:0.1/plain/https://example.com/a.jpg", "")]
-    [InlineData("/s/t:0/plain/https://example.com/a.jpg", "trim=0&trim-animations=false")]
-    [InlineData("/s/t:10.5/plain/https://example.com/a.jpg", "trim=10&trim-animations=false")]
+    [InlineData("/s/t:0/plain/https://example.com/a.jpg", "trim=0&trim-denoise=true&trim-animations=false")]
+    [InlineData("/s/t:10.5/plain/https://example.com/a.jpg", "trim=10&trim-denoise=true&trim-animations=false")]
     public void Read_WithGeometryOptions_MatchesApiTransform(string target, string query)
     {
         var all = query.Contains("metadata", StringComparison.Ordinal) ? query : $"{query}&{DefaultMetadata}";

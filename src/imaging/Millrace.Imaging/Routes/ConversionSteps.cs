@@ -30,7 +30,7 @@ public static class ConversionSteps
         },
         new("ignore the orientation", t => !t.AutoOrient, Neutral & ~ScalesPlanes),
         new("trim", t => t is not { Trim: null, TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true }
-            || t.TrimMargin != 0, SubsamplesEarly | KeepsPalette | KeepsGainMap),
+            || t is not { TrimMargin: 0, TrimDenoise: false }, SubsamplesEarly | KeepsPalette | KeepsGainMap),
         new("find the subject", t => t is { Crop.X: null } && (t.CropGravity ?? t.Gravity).IsDetected,
             Copying & ~ScalesPlanes),
         new("crop", t => t is not { Crop: null, CropRatio: null, CropGravity: null }, Copying & ~SharesDecode),

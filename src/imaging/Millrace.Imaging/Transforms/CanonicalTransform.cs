@@ -33,6 +33,19 @@ public static class CanonicalTransform
     /// </summary>
     public static Transform WithFormat(Transform t, ImageFormat format) => Normalize(t with { Format = format });
 
+    /// <summary>Returns the transform with the defaults of all options that modify trimming.</summary>
+    public static Transform WithoutTrimOptions(Transform t) =>
+        t is { TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true, TrimMargin: 0, TrimDenoise: false }
+            ? t
+            : t with
+            {
+                TrimColor = null,
+                TrimEqual = Axes.None,
+                TrimAnimations = true,
+                TrimMargin = 0,
+                TrimDenoise = false,
+            };
+
     /// <summary>Returns whether a watermark gravity is anchored to an edge, so that a margin has an effect.</summary>
     internal static bool IsEdgeAnchored(Gravity gravity) =>
         !Placement.NormalizeGravity(gravity).Focus && (gravity.X, gravity.Y) != (Gravity.Center.X, Gravity.Center.Y);
@@ -53,10 +66,7 @@ public static class CanonicalTransform
             : t with { Crop = crop with { X = ZeroInPixels(crop.X), Y = ZeroInPixels(crop.Y) } };
     }
 
-    private static Transform NormalizeTrim(Transform t) =>
-        t is { Trim: null } and not { TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true, TrimMargin: 0 }
-            ? t with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true, TrimMargin = 0 }
-            : t;
+    private static Transform NormalizeTrim(Transform t) => t.Trim is null ? WithoutTrimOptions(t) : t;
 
     private static bool IsZero(Extent? extent) => extent is null or { Value: 0 };
 
@@ -174,7 +184,9 @@ public static class CanonicalTransform
     }
 
     private static PaletteUse PaletteFor(Transform t, ImageFormat format) =>
-        format == ImageFormat.Png ? t.Palette : PaletteUse.Auto;
+        format == ImageFormat.Png || (format.Info().IsCandidate && t.OrFormats.Contains(ImageFormat.Png))
+            ? t.Palette
+            : PaletteUse.Auto;
 
     // Removes the format-specific encoder options that the output format does not support.
     private static Transform NormalizeEncoderOptions(Transform t, ImageFormat format)

@@ -164,6 +164,9 @@ public sealed record Transform
     /// <summary>The number of source pixels of the border that trimming leaves on each side.</summary>
     public int TrimMargin { get; init; }
 
+    /// <summary>Whether trimming compares the median of each 3 × 3 pixels, which ignores noise and specks.</summary>
+    public bool TrimDenoise { get; init; }
+
     /// <summary>Whether animations are also trimmed. Default: true.</summary>
     public bool TrimAnimations { get; init; } = true;
 

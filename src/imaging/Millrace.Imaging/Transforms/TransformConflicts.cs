@@ -47,6 +47,8 @@ internal static class TransformConflicts
         new("trim-equal", "trim-equal only together with trim",
             d => d.Transform is { Trim: null, TrimEqual: not Axes.None }),
         new("trim-margin", "trim-margin only together with trim", d => d.Transform is { Trim: null, TrimMargin: > 0 }),
+        new("trim-denoise", "trim-denoise=true only together with trim",
+            d => d.Transform is { Trim: null, TrimDenoise: true }),
         new("trim-animations", "trim-animations=false only together with trim",
             d => d.Transform is { Trim: null, TrimAnimations: false }),
         new("gravity", "gravity only together with crop=W,H, fit=cover, fit=contain or extend=true",

@@ -6,8 +6,8 @@ namespace Millrace.Kernel.Operations;
 
 /// <summary>
 /// Finds the border to trim: the outer rows and columns in which every pixel of every frame matches the top-left pixel
-/// of the first frame. All transparent pixels are considered equal. No median filter is applied, because it would erase
-/// one-pixel lines and take ten times as long.
+/// of the first frame. All transparent pixels are considered equal. A median filter is applied only on request, because
+/// it erases one-pixel lines.
 /// </summary>
 internal static class Trimming
 {
@@ -22,19 +22,23 @@ internal static class Trimming
         // An image without alpha has no transparent border.
         if (transform.TrimColor is { Alpha: 0 } && !seen.HasAlpha()) return null;
         var corner = transform.TrimColor is { } named ? Colors.ToBandValues(named, seen.Bands) : seen.Getpoint(0, 0);
-        var found = Find(picture, seen, transform.Trim!.Value, corner);
+        var found = Find(picture, seen, transform, corner);
         if (found is not { } region) return null;
         region = new VectorWindow(picture.Width, picture.Height, region).Inflate(transform.TrimMargin).Region;
         return Equalize(region, transform.TrimEqual, picture.Width, picture.Height);
     }
 
-    private static PixelRectangle? Find(WorkingImage picture, Image seen, int threshold, double[] corner)
+    private static PixelRectangle? Find(WorkingImage picture, Image seen, Transform transform, double[] corner)
     {
+        var threshold = transform.Trim!.Value;
         PixelRectangle? found = null;
         for (var frame = 0; frame < picture.Frames; frame++)
         {
             using var part = seen.ExtractArea(0, frame * picture.Height, picture.Width, picture.Height);
-            found = Union(found, Find(part, threshold, corner));
+            var content = transform.TrimDenoise
+                ? MedianBounds.Find(part, threshold, corner)
+                : Find(part, threshold, corner);
+            found = Union(found, content);
         }
         return found;
     }

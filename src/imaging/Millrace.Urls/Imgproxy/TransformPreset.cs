@@ -20,8 +20,7 @@ internal static class TransformPreset
     // A preset replaces the trim options and the JPEG options as groups, not one parameter at a time.
     private static Transform ClearReplacedGroups(Transform current, Transform preset)
     {
-        if (preset.Trim is not null)
-            current = current with { TrimColor = null, TrimEqual = Axes.None, TrimAnimations = true, TrimMargin = 0 };
+        if (preset.Trim is not null) current = CanonicalTransform.WithoutTrimOptions(current);
         return preset.Jpeg is null ? current : current with { Jpeg = null };
     }
 

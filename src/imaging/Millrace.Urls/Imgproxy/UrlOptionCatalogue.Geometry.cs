@@ -53,8 +53,8 @@ public static partial class UrlOptionCatalogue
             "THRESHOLD:COLOR:EQUAL_HOR:EQUAL_VER, where THRESHOLD is a number from 0 to 255, COLOR is 3 or 6 hex "
             + "digits, and EQUAL_HOR and EQUAL_VER are 1 or 0",
             "Removes borders whose color differs from COLOR by at most THRESHOLD. COLOR defaults to the color of the "
-            + "top-left pixel. EQUAL_HOR and EQUAL_VER remove the same amount from opposite edges. Animations are not "
-            + "trimmed.",
+            + "top-left pixel. EQUAL_HOR and EQUAL_VER remove the same amount from opposite edges. Noise, specks and "
+            + "lines of one pixel are ignored. Animations are not trimmed.",
             ReadTrim, "The color ff00ff matches only transparent pixels."),
         Create("padding", ["pd"], "TOP:RIGHT:BOTTOM:LEFT, each an integer from 0 to 10000",
             "Adds padding around the output, in pixels. Omitted values follow the CSS shorthand rules. Default: 0.",
@@ -148,6 +148,7 @@ public static partial class UrlOptionCatalogue
             Trim = threshold < 0 ? null : (int)threshold,
             TrimColor = color == Magenta ? default(Color) : color,
             TrimEqual = ReadTrimAxes(draft.Transform.TrimEqual, ref arguments),
+            TrimDenoise = true,
             TrimAnimations = false,
         };
         return true;

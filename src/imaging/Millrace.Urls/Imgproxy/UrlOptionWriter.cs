@@ -46,6 +46,7 @@ public static class UrlOptionWriter
             Fit = t.Fit == Fit.Fill ? Fit.Stretch : t.Fit,
             Centering = Centering.Imgproxy,
             Metadata = t.Metadata == MetadataPolicy.Strip ? MetadataPolicy.Copyright : t.Metadata,
+            TrimDenoise = true,
             TrimAnimations = false,
             KeepsDepth = t.KeepsDepth || t.KeepsHdr,
             KeepsHdr = t.KeepsDepth || t.KeepsHdr,
