@@ -22,6 +22,17 @@ internal static class FormatPreference
             preferred[0]);
     }
 
+    /// <summary>Returns whether the corners, the padding or the extended canvas are not opaque.</summary>
+    public static bool AddsTransparency(Transform transform)
+    {
+        if (transform.Corners is { } corners && !IsOpaque(corners.Color ?? transform.Background)) return true;
+        if (!TransformPlacement.Extends(transform) && transform.Padding == default) return false;
+        if (transform.Fill is not { } fill) return !IsOpaque(transform.Background);
+        return fill.Kind == FillKind.Color && !IsOpaque(fill.Color);
+    }
+
+    private static bool IsOpaque(Color? color) => color is { Alpha: byte.MaxValue };
+
     private static bool AddsBorder(Transform transform) =>
         TransformPlacement.Extends(transform) || transform.Padding != default || transform.Tilt != 0
         || transform.Corners is not null;

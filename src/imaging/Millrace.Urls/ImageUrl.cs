@@ -106,6 +106,12 @@ public sealed record ImageUrl
     /// </summary>
     public bool IsBest { get; init; }
 
+    /// <summary>
+    /// Whether a still image that gets no negotiated format becomes a JPEG, or a PNG if it has transparent pixels. This
+    /// takes precedence over <see cref="Format"/>.
+    /// </summary>
+    public bool PrefersJpeg { get; init; }
+
     /// <summary>The value of the <c>cachebuster</c> option, or null. Each value has its own cache entry.</summary>
     public string? CacheBuster { get; init; }
 
@@ -135,7 +141,7 @@ public sealed record ImageUrl
     {
         if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
         var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
-        var transform = resolved.ResolveFormat(accept, source);
+        var transform = resolved.PreferJpeg(accept, source) ?? resolved.ResolveFormat(accept, source);
         transform = Bound?.Apply(transform, source) ?? transform;
         return MayKeepFormat(transform, source.Format)
             ? UnchangedSource.Allow(transform, source, Choices.AllowsBaselineSource)
@@ -154,6 +160,19 @@ public sealed record ImageUrl
         var others = GetAccepted(accept).Where(format => format.Info().IsCandidate)
             .Append(ImageFormat.Png).Aggregate(default(FormatSet), (set, format) => set.With(format));
         return GetTransformFor(ImageFormat.Jpeg) with { OrFormats = others.Without(ImageFormat.Jpeg) };
+    }
+
+    private Transform? PreferJpeg(string? accept, ImageHeader source)
+    {
+        if (!PrefersJpeg) return null;
+        var candidates = GetAccepted(accept).Append(ImageFormat.Jpeg);
+        if (FormatNegotiation.FindFirst(candidates, Transform, source) != ImageFormat.Jpeg) return null;
+        if (FormatPreference.AddsTransparency(Transform) && ChooseFormat(accept, source).SupportsAlpha())
+            return GetTransformFor(ImageFormat.Png);
+        var jpeg = GetTransformFor(ImageFormat.Jpeg);
+        if (source.IsOpaque || Transform.Background is { Alpha: byte.MaxValue }) return jpeg;
+        // Only the kernel can tell whether an alpha channel is used.
+        return jpeg with { OrFormats = default(FormatSet).With(ImageFormat.Png), Palette = Transform.Palette };
     }
 
     // A server that prefers other formats never sends the source's format.

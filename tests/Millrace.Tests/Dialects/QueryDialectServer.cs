@@ -43,6 +43,8 @@ public sealed class QueryDialectServer : IAsyncLifetime, IDisposable
             ["--images", _images.Path], $$"""{ "Pictures": { "Dialects": [{{string.Join(',', mounts)}}] } }""");
     }
 
+    public void AddFile(string name, byte[] content) => _images.Write(name, content);
+
     public ValueTask DisposeAsync() => _service?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     public void Dispose() => _images.Dispose();

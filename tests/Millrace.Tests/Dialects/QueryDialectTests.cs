@@ -17,7 +17,7 @@ public sealed class QueryDialectTests(QueryDialectServer server) : IClassFixture
     // These change neither the size nor the format.
     private static readonly string[] ImgixExtras =
     [
-        "q=60", "auto=compress", "flip=h", "orient=180", "blur=20", "sharp=10", "px=4", "bri=10", "con=-10", "sat=30",
+        "q=60", "usm=20", "flip=h", "orient=180", "blur=20", "sharp=10", "px=4", "bri=10", "con=-10", "sat=30",
         "hue=90", "invert=true", "bg=80ff0000", "mark=/mark.png", "mark64=/mark.png", "dl=a b.png",
         "expires=253000000000", "chromasub=444", "lossless=0", "page=1",
     ];

@@ -53,6 +53,11 @@ public sealed class ImgixDialectTests
     [InlineData("pad=10&pad-left=0", 310, 220)]
     [InlineData("w=100&h=80&fit=crop&pad=10&dpr=2", 200, 160)]
     [InlineData("w64=MTUw", 150, 100)]
+    [InlineData("rot=90", 300, 200)]
+    [InlineData("fit=min&rot=90", 300, 200)]
+    [InlineData("w=600&fit=max&rot=33", 300, 200)]
+    [InlineData("w=100&h=80&fit=fill&pad=10&dpr=2&rot=45", 200, 160)]
+    [InlineData("rect=0,0,100,40&orient=90&rot=359", 40, 100)]
     public void Parse_GivesTheDocumentedSize(string query, int width, int height)
     {
         var url = Dialect.ReadImage("/a.jpg?" + query);
@@ -73,6 +78,12 @@ public sealed class ImgixDialectTests
     [InlineData("face-blur=20", "blur-faces=20")]
     [InlineData("blur=50", "blur=10")]
     [InlineData("sat=-100", "saturation=0")]
+    [InlineData("sat=20&vib=50", "saturation=1.5")]
+    [InlineData("usm=20", "unsharp=0.2,3,always")]
+    [InlineData("monochrome=44768B", "monochrome=1,44768b")]
+    [InlineData("mono=3344768B", "monochrome=0.2,44768b")]
+    [InlineData("mask=ellipse", "corners=50%")]
+    [InlineData("w=9", "progressive=true")]
     [InlineData("fm=pjpg", "progressive=true")]
     [InlineData("fm=png8", "palette=")]
     [InlineData("page=2", "page=1")]
@@ -90,7 +101,12 @@ public sealed class ImgixDialectTests
 
     [Theory]
     [InlineData("w=9&ixlib=js-3.8.0&ixid=1", "")]
-    [InlineData("w=9&txt=a&rot=5&fm=jxr", "ignored-txt ignored-rot ignored-fm")]
+    [InlineData("w=9&v=2", "")]
+    [InlineData("w=9&txt=a&blend=b&fm=jxr", "ignored-txt ignored-blend ignored-fm")]
+    [InlineData("usm=-5&mask=corners&mask-bg=red", "ignored-usm ignored-mask ignored-mask-bg")]
+    [InlineData("w=9&h=9&fit=crop&crop=faces&rot=5&trim=auto", "ignored-crop ignored-trim")]
+    [InlineData("w=9&h=9&fit=crop&crop=faces&rot=180&trim=auto", "")]
+    [InlineData("w=9&h=9&fit=facearea&rot=5", "ignored-rot")]
     [InlineData("w=9&crop=top&ar=1:1&fp-x=0&mark-w=9", "ignored-crop ignored-ar ignored-fp-x ignored-mark-w")]
     [InlineData("w=9&h=9&fit=clamp&auto=format,enhance", "ignored-auto ignored-fit")]
     [InlineData("w=wide&dpr=2&rect=0,0,5,5&trim=auto", "ignored-w ignored-dpr ignored-trim")]

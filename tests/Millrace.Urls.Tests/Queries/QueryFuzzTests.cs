@@ -18,7 +18,8 @@ public sealed class QueryFuzzTests
         + "orient=7 flip=h trim=auto&trim-md=# trim=alpha&trim-pad=# trim=color&trim-color=# auto=format fm=png8 "
         + "fm=gif fm=pjpg q=# lossless=1 chromasub=444 page=# frame=# blur=0.# blur=# face-blur=# sharp=# px=# bri=-# "
         + "con=# sat=-# hue=# mark=b&mark-w=0.# mark=b&mark-h=#&mark-x=# mark=b&mark-scale=#&mark-align=top,center "
-        + "mark-pad=# mark-alpha=# dl=# expires=#### w64=# %";
+        + "mark-pad=# mark-alpha=# dl=# expires=#### w64=# % auto=compress auto=compress,format jpg-progressive=0 "
+        + "usm=# usm=0.00# vib=-#.# monochrome=# mask=ellipse mask=ellipse&mask-bg=# rot=# rot=#.# rot=90 rot=180 v=#";
 
     [Theory]
     [InlineData("imagesharp", ImageSharp, 2_000)]

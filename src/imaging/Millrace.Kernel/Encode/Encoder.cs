@@ -19,15 +19,15 @@ internal static class Encoder
         var format = facts.Format;
         PrepareMetadata(picture, transform, format);
         // The pixels are read several times to choose the palette and the row filters, so they must be in memory.
-        var mayBePng = format == ImageFormat.Png || !transform.OrFormats.IsEmpty;
-        if (mayBePng && transform.Palette != PaletteUse.Always) picture.Materialize();
+        var choosesPalette = format == ImageFormat.Png && transform.Palette != PaletteUse.Always;
+        if (choosesPalette || !transform.OrFormats.IsEmpty) picture.Materialize();
         if (transform.OrFormats.IsEmpty) return EncodeOne(picture, transform, facts);
         return transform.OrFormats.Formats.Prepend(format)
             .Distinct()
             .Where(each => each.SupportsAlpha() || !picture.HasAlpha)
             .Where(each => picture.Frames == 1 || each == format || each.SupportsAnimation())
             .Where(each => Math.Max(picture.Width, picture.Height) <= each.SideMax())
-            .Select(each => EncodeOne(picture, transform, facts with { Format = each }))
+            .Select(each => EncodeOne(picture, ForCandidate(transform, each), facts with { Format = each }))
             .MinBy(each => each.Bytes.Length)!;
     }
 
@@ -56,6 +56,12 @@ internal static class Encoder
             Subsampling = transform.Subsampling == Subsampling.Auto ? Subsampling.Off : transform.Subsampling,
             Effort = transform.Effort ?? 1,
         };
+
+    // Interlacing enlarges a PNG, so a request for a progressive JPEG does not extend to a PNG that replaces it.
+    private static Transform ForCandidate(Transform transform, ImageFormat candidate) =>
+        candidate == ImageFormat.Png && transform.Format == ImageFormat.Jpeg
+            ? transform with { Progressive = false }
+            : transform;
 
     private static void PrepareMetadata(WorkingImage picture, Transform transform, ImageFormat format)
     {

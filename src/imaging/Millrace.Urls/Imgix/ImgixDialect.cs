@@ -35,6 +35,8 @@ public sealed class ImgixDialect : QueryDialect
 
     private protected override QueryOptions GetOptions(QueryUrl url) => ImgixParameters.Read(url);
 
+    private protected override string? FindStamp(QueryUrl url) => url.Find("v");
+
     private protected override UrlParseResult Build(string source, QueryOptions options, ImageUrlRules rules)
     {
         if (ImgixParameters.CheckSupported(options) is { } error) return new InvalidUrl(error);
@@ -71,30 +73,47 @@ public sealed class ImgixDialect : QueryDialect
         var url = new ImageUrl
         {
             Source = source,
-            Transform = CanonicalTransform.Normalize(ReadEncoding(transform, name, options) with
+            Transform = CanonicalTransform.Normalize(ReadEncoding(transform, name, auto, options) with
             {
                 Format = ImageUrl.ToOutputFormat(format, negotiable.Count > 0),
             }),
             Format = format,
             Negotiable = negotiable,
+            PrefersJpeg = auto.Contains("compress") && format is not (ImageFormat.Webp or ImageFormat.Avif),
             PreferredFormats = rules.PreferredFormats,
             Qualities = GetQualities(quality),
-            // An SVG stays a vector image unless the URL names a format or hides something.
-            SkipFormats = transform is { BlurFaces: 0, Blur: 0, Pixelate: 0 } ? [ImageFormat.Svg] : [],
-            Choices = name == "pjpg" ? rules.Choices with { ProgressiveJpeg = true } : rules.Choices,
+            SkipFormats = GetSkipped(transform),
+            Choices = ReadChoices(name, options, rules),
         };
         return (url, quality);
     }
 
+    // An SVG stays a vector image unless the URL names a format or hides something.
+    private static ImageFormat[] GetSkipped(Transform transform) =>
+        transform is { BlurFaces: 0, Blur: 0, Pixelate: 0 } ? [ImageFormat.Svg] : [];
+
+    private static FormatChoices ReadChoices(string? format, QueryOptions options, ImageUrlRules rules)
+    {
+        var isProgressive = ImgixParameters.ReadBoolean(options, "jpg-progressive", otherwise: true);
+        return rules.Choices with { ProgressiveJpeg = isProgressive || format == "pjpg", AllowsBaselineSource = true };
+    }
+
+    private static PaletteUse GetPalette(string? format, string[] auto) => format switch
+    {
+        "png8" => PaletteUse.Always,
+        "png32" => PaletteUse.Never,
+        _ => auto.Contains("compress") && auto.Contains("format") ? PaletteUse.Always : PaletteUse.Auto,
+    };
+
     private static IReadOnlyList<ImageFormat> GetNegotiable(bool isAuto, ImageUrlRules rules) =>
         !isAuto ? rules.EnforcedFormats : rules.AutoFormats.Count > 0 ? rules.AutoFormats : Negotiated;
 
-    private static Transform ReadEncoding(Transform transform, string? format, QueryOptions options)
+    private static Transform ReadEncoding(Transform transform, string? format, string[] auto, QueryOptions options)
     {
         var frame = options.ReadInteger("frame", 1, 100_000);
         return transform with
         {
-            Palette = format switch { "png8" => PaletteUse.Always, "png32" => PaletteUse.Never, _ => PaletteUse.Auto },
+            Palette = GetPalette(format, auto),
             Lossless = ImgixParameters.ReadBoolean(options, "lossless"),
             Subsampling = options.ReadChoice("chromasub", "420", "444") switch
             {

@@ -3,24 +3,30 @@ using Millrace.Urls.Queries;
 
 namespace Millrace.Urls.Imgix;
 
-/// <summary>Reads filters and the watermark. imgix does not publish the scales of its filters.</summary>
+/// <summary>Reads filters, the mask and the watermark. imgix does not publish the scales of its filters.</summary>
 internal static class ImgixEffects
 {
     private const int DefaultMarkPadding = 5;
+
+    // At usm=100, a pixel's difference from the mean of its neighborhood is added three times.
+    private const int UnsharpDivider = 3;
 
     public static Transform Read(QueryOptions options, Transform transform) => transform with
     {
         Blur = UrlNumbers.ToSigma(ReadAmount(options, "blur", 0, 2_000) / 5, TransformValues.BlurMax),
         BlurFaces = UrlNumbers.ToSigma(ReadAmount(options, "face-blur", 0, 100), 100),
         Sharpen = UrlNumbers.ToSigma(ReadAmount(options, "sharp", 0, 100) / 25, 10),
+        Unsharp = ReadUnsharp(options),
+        Corners = ReadMask(options),
         Pixelate = options.ReadInteger("px", 0, 1_000) is > 1 and var side ? side : 0,
         Tones = new()
         {
             Brightness = (int)(ReadAmount(options, "bri", -100, 100) * 255 / 100),
             Contrast = 1 + (ReadAmount(options, "con", -100, 100) / 100),
-            Saturation = 1 + (ReadAmount(options, "sat", -100, 100) / 100),
+            Saturation = ReadSaturation(options),
             Hue = (int)Math.IEEERemainder(options.ReadInteger("hue", -360, 360) ?? 0, 360),
             Invert = ImgixParameters.ReadBoolean(options, "invert"),
+            Monochrome = ReadMonochrome(options),
         },
     };
 
@@ -46,6 +52,36 @@ internal static class ImgixEffects
                 ? (Geometry.FullScale / 2, default)
                 : (ImgixParameters.Align(sides, start, end, Geometry.FullScale), new((int)(padding * dpr)));
         }
+    }
+
+    // A negative amount would soften the image, which the mask cannot do.
+    private static Unsharp? ReadUnsharp(QueryOptions options)
+    {
+        var amount = ReadAmount(options, "usm", -100, 100);
+        if (amount < 0) options.Ignore("usm", options.Peek("usm")!);
+        return amount > 0 ? new(amount / 100, UnsharpDivider, Always: true) : null;
+    }
+
+    // Vibrance spares the colors that are already saturated, so it is approximated by half the change in saturation.
+    private static decimal ReadSaturation(QueryOptions options)
+    {
+        var saturation = 1 + (ReadAmount(options, "sat", -100, 100) / 100);
+        var vibrance = 1 + (ReadAmount(options, "vib", -100, 100) / 200);
+        return decimal.Round(saturation * vibrance, 4);
+    }
+
+    // The color's alpha is the intensity.
+    private static Monochrome? ReadMonochrome(QueryOptions options) =>
+        ImgixParameters.ReadColor(options, "monochrome") is { Alpha: > 0 } color
+            ? new(decimal.Round(color.Alpha / 255m, 4), color with { Alpha = byte.MaxValue })
+            : null;
+
+    private static Corners? ReadMask(QueryOptions options)
+    {
+        if (options.ReadChoice("mask", "ellipse") is null) return null;
+        var half = new Extent(Geometry.FullScale / 2, IsShare: true);
+        var outside = ImgixParameters.ReadColor(options, "mask-bg") is { Alpha: > 0 } color ? color : default;
+        return new(half, half, outside);
     }
 
     private static WatermarkSize? ReadWatermarkSize(QueryOptions options, double dpr)

@@ -36,6 +36,7 @@ internal static class ImgixGeometry
             Background = ImgixParameters.ReadColor(options, "bg"),
             FaceCrop = fit == "facearea" ? decimal.Round((decimal)(options.ReadNumber("facepad", 1, 10) ?? 1), 2) : 0,
         };
+        (transform, layout) = ReadRotation(options, transform, layout);
         // Only the kernel knows the size after trimming, so parameters that need that size take precedence.
         return (layout.Approximate(layout.NeedsSource() ? transform : ReadTrim(options, transform)), layout);
     }
@@ -113,6 +114,16 @@ internal static class ImgixGeometry
             transform, flip.Contains('h') != (transform.Flip == Flip.Horizontal),
             flip.Contains('v') != (transform.Flip == Flip.Vertical), degrees: 0);
         return mirrored with { Rotate = transform.Rotate };
+    }
+
+    private static (Transform, ImgixLayout) ReadRotation(QueryOptions options, Transform transform, ImgixLayout layout)
+    {
+        // The zoom depends on the size of the area, and only the kernel knows the area around the faces.
+        if (transform.FaceCrop > 0) return (transform, layout);
+        var angle = decimal.Round((decimal)(options.ReadNumber("rot", -360, 360) ?? 0), 2);
+        if (angle % 180 == 0) return (ImgixRotation.Turn(transform, angle), layout);
+        if (layout.Gravity != Gravity.Center && layout.Zoom == 1) options.Ignore("crop", options.Peek("crop")!);
+        return (transform, layout with { Angle = angle });
     }
 
     private static Transform ReadTrim(QueryOptions options, Transform transform)

@@ -65,6 +65,9 @@ internal sealed record ImgixLayout : ISourceLayout
     /// <summary>The magnification around the focal point in <see cref="Gravity"/>.</summary>
     public double Zoom { get; init; } = 1;
 
+    /// <summary>The counterclockwise rotation of the image within its frame, in degrees.</summary>
+    public decimal Angle { get; init; }
+
     /// <summary>The padding in device pixels, which is part of the requested size.</summary>
     public Padding Padding { get; init; }
 
@@ -75,7 +78,7 @@ internal sealed record ImgixLayout : ISourceLayout
 
     /// <summary>Returns whether <see cref="Approximate"/> is not exact.</summary>
     public bool NeedsSource() =>
-        Area is not null || HasFraction() || NeedsBothSides() || (Ratio is not null && !HasSize());
+        Area is not null || Angle != 0 || HasFraction() || NeedsBothSides() || (Ratio is not null && !HasSize());
 
     /// <summary>Returns the size for the mount's list. A fraction can give a result as large as the source.</summary>
     public RequestedSize GetRequestedSize() => HasFraction() ? default : ToDevicePixels(ApplyRatio(Width, Height));
@@ -94,6 +97,7 @@ internal sealed record ImgixLayout : ISourceLayout
             area = ZoomIn(transform, area);
             transform = transform with { Gravity = Gravity.Center };
         }
+        if (Angle != 0) transform = ImgixRotation.TurnInFrame(transform, area, Angle);
         return Area is null && Zoom == 1 ? transform : transform with { Crop = SourceLayouts.ToCrop(area) };
     }
 

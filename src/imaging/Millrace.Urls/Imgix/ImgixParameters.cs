@@ -15,6 +15,7 @@ internal static class ImgixParameters
         ("mark", "m"), ("mark-align", "ma markalign"), ("mark-alpha", "malph markalpha"), ("mark-base", "mb markbase"),
         ("mark-w", "mw markw"), ("mark-h", "mh markh"), ("mark-x", "mx markx"), ("mark-y", "my marky"),
         ("mark-pad", "mp markpad"), ("mark-scale", "ms markscale"),
+        ("monochrome", "mono"), ("mask-bg", "maskbg"),
         ("face-pixel", "face-pixelate"), ("lp-blur", "license-plate-blur"),
     }.SelectMany(each => each.Aliases.Split(' ').Select(alias => (alias, each.Name))).ToDictionary();
 
@@ -24,11 +25,11 @@ internal static class ImgixParameters
     // A client that requests one of these cannot use an image instead.
     private static readonly string[] OtherMedia = ["json", "blurhash", "mp4", "webm", "spritesheet"];
 
-    /// <summary>Resolves aliases and Base64 values. The identifiers that URL builders add are dropped.</summary>
+    /// <summary>Resolves aliases and Base64 values. Drops the version, and the identifiers of URL builders.</summary>
     public static QueryOptions Read(QueryUrl url)
     {
         var options = new QueryOptions();
-        foreach (var parameter in url.Without("ixlib").Without("ixid").Parameters)
+        foreach (var parameter in url.Without("ixlib").Without("ixid").Without("v").Parameters)
         {
             var (name, value) = (parameter.Name.ToLowerInvariant(), parameter.Value);
             if (name is [.. var plain, '6', '4']) (name, value) = (plain, SourceDecoder.FromBase64(value) ?? value);
@@ -66,8 +67,8 @@ internal static class ImgixParameters
         return [.. items.Intersect(supported)];
     }
 
-    public static bool ReadBoolean(QueryOptions options, string name) =>
-        options.ReadChoice(name, "1", "true", "0", "false") is "1" or "true";
+    public static bool ReadBoolean(QueryOptions options, string name, bool otherwise = false) =>
+        options.ReadChoice(name, "1", "true", "0", "false") is { } value ? value is "1" or "true" : otherwise;
 
     /// <summary>Reads a color name or hex digits. Unlike in CSS, the alpha digits come first.</summary>
     public static Color? ReadColor(QueryOptions options, string name) => options.Read(name, text =>
