@@ -87,12 +87,17 @@ public static class EdgeComposition
     /// Registers an edge that serves only the server's own image URLs and the health checks. Such an edge needs no
     /// caller source. Call <see cref="MapEdgeWithoutApi"/> after building the host.
     /// </summary>
-    public static IServiceCollection AddEdgeWithoutApi(this IServiceCollection services) =>
-        services.AddEdge().AddSingleton<WithoutApi>();
+    /// <param name="countKernels">Returns the number of images that can be converted at a time.</param>
+    public static IServiceCollection AddEdgeWithoutApi(
+        this IServiceCollection services, Func<IServiceProvider, int> countKernels) =>
+        services.AddEdge().AddSingleton<WithoutApi>().AddSingleton(
+            provider => ActivatorUtilities.CreateInstance<ImgproxyMetrics>(provider, countKernels(provider)));
 
     /// <summary>Adds the middleware for image URLs, and the health checks.</summary>
     public static void MapEdgeWithoutApi(this WebApplication app)
     {
+        var metrics = app.Services.GetRequiredService<ImgproxyMetrics>();
+        app.Use(next => context => metrics.HandleAsync(context, next));
         UseImageUrls(app);
         MapHealth(app.MapGroup("").AllowAnonymous(), app.Services, includesRoot: true);
     }

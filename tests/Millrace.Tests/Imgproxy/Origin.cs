@@ -31,6 +31,9 @@ internal sealed class Origin : IAsyncDisposable
     /// <summary>Each request as its path, its User-Agent and Authorization headers and its body.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
+    /// <summary>The paths that have their own response.</summary>
+    public ConcurrentDictionary<string, RequestDelegate> Handlers { get; } = new();
+
     /// <param name="usesTls">Whether to use HTTPS, with a self-signed certificate.</param>
     public static async Task<Origin> StartAsync(bool usesTls = false)
     {
@@ -40,7 +43,8 @@ internal sealed class Origin : IAsyncDisposable
             if (usesTls) listener.UseHttps(CreateCertificate());
         }));
         var origin = new Origin(builder.Build());
-        origin._app.Run(origin.RespondAsync);
+        origin._app.Run(
+            context => origin.Handlers.GetValueOrDefault(context.Request.Path.Value!, origin.RespondAsync)(context));
         await origin._app.StartAsync(TestContext.Current.CancellationToken);
         return origin;
     }

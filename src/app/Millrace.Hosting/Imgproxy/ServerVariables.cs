@@ -18,8 +18,10 @@ internal static class ServerVariables
             + "takes precedence."),
         new("NETWORK", None, "Network type of IMGPROXY_BIND: tcp, tcp4, tcp6 or unix. Default: tcp."),
         new("PROMETHEUS_BIND", MapMetricsBind,
-            "Address of a separate listener for metrics (HOST:PORT or :PORT). The metric names differ from "
-            + "imgproxy's."),
+            "Address of a separate listener for metrics (HOST:PORT or :PORT). Only the imgproxy command provides "
+            + "imgproxy's metric names."),
+        new("PROMETHEUS_NAMESPACE", Text("Telemetry:ImgproxyNamespace"),
+            "Prefix of the metrics that have imgproxy's names. Default: none."),
         new("HEALTH_CHECK_PATH", UrlPath("Edge:Health:Path"),
             "Additional path of the liveness check. Like /health, it is served with and without the path prefix."),
         new("SECRET", Text("Pictures:Secret"),

@@ -19,7 +19,6 @@ internal static partial class UnsupportedVariables
         ["CUSTOM_REQUEST_HEADERS"] = "Configure the headers in Pictures:Sources:Origins.",
         ["USE_SWIFT"] = "Use the S3 API of Swift with IMGPROXY_USE_S3.",
         ["OPEN_TELEMETRY_ENABLE"] = "Set OTEL_EXPORTER_OTLP_ENDPOINT to export traces, metrics and logs.",
-        ["PROMETHEUS_NAMESPACE"] = "The names of Millrace's metrics start with millrace_.",
     };
 
     /// <summary>Returns a warning for each variable that is ignored.</summary>

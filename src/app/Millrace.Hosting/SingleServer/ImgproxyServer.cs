@@ -56,7 +56,7 @@ internal static partial class ImgproxyServer
         builder.Services.AddSqliteQueue();
         UsageRecording.Add(builder, "imgproxy", name: null);
         builder.Services.AddWorkerLeases();
-        builder.Services.AddEdgeWithoutApi();
+        builder.Services.AddEdgeWithoutApi(provider => provider.GetRequiredService<KernelPool>().Concurrency);
         builder.Services.AddEdgeDispatch();
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
         builder.Services.AddMillraceTelemetry(builder.Configuration, "imgproxy");

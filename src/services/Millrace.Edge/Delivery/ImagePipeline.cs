@@ -6,7 +6,9 @@ using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery;
@@ -25,7 +27,8 @@ internal sealed record ImageWork(ImageRequest Request, UInt128 Key, RequestIdent
 /// </summary>
 internal sealed class ImagePipeline(
     ImageCache cache, ImageSources sources, ImageProcessor processor, ResultFactory results,
-    ReadAheadGate readAhead, IOptions<ImageCacheOptions> options, TimeProvider time)
+    ReadAheadGate readAhead, IOptions<ImageCacheOptions> options, TimeProvider time,
+    ImgproxyMetrics? imgproxy = null)
 {
     /// <summary>Returns a cached result if one can be served without waiting for any I/O, or null otherwise.</summary>
     public ImageResult? FindInMemory(ImageRequest request, UInt128 key)
@@ -47,7 +50,7 @@ internal sealed class ImagePipeline(
         var known = cached is { Decision.IsCurrent: true } ? cached.Decision.Source
             : work.Conditions.IsEmpty ? null
             : cache.Sources.Find(request.Source);
-        var attempt = new Attempt(work, lease, cached);
+        var attempt = new Attempt(work, lease, cached, time.GetTimestamp());
 
         // A request that may need no conversion does not wait behind those that do.
         return cached is not null || known is not null || request.Url.IsRaw
@@ -57,7 +60,7 @@ internal sealed class ImagePipeline(
 
     private async Task<ImageResult> FetchAsync(Attempt attempt, KnownSource? known, CancellationToken abandoned)
     {
-        var request = attempt.Work.Request;
+        var (request, began) = (attempt.Work.Request, time.GetTimestamp());
         using var source = await SourceDownload.FetchAsync(
             sources, request.Source, request.Limits,
             read => read with
@@ -67,6 +70,9 @@ internal sealed class ImagePipeline(
                 IsWide = attempt.IsWide,
             },
             abandoned);
+        var took = time.GetElapsedTime(began);
+        imgproxy?.RecordDownload(took);
+        attempt = attempt with { Downloading = attempt.Downloading + took };
         return source.Result switch
         {
             SourceFetchResult.Fetched fetched => await ProcessAsync(attempt, source, fetched, abandoned),
@@ -98,7 +104,7 @@ internal sealed class ImagePipeline(
         if (ResultFactory.IsPassthrough(work.Request, header))
             return ResultFactory.FromSource(work.Request, representation, upload, source.Transfer());
 
-        var (image, failure, timing) = await processor.ConvertAsync(work, upload, header!, abandoned);
+        var (image, failure, timing) = await ConvertAsync(attempt, upload, header!, abandoned);
         if (NeedsWiderExcerpt(attempt, failure, upload.Source.Span))
         {
             source.Dispose();
@@ -109,6 +115,15 @@ internal sealed class ImagePipeline(
         using var entry = new CacheEntry(image, etag, upload.Source.Length, known!, results.Build);
         if (work.Request.UsesCache) cache.Store(attempt.Lease, entry);
         return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
+    }
+
+    private async Task<ConversionStageResult> ConvertAsync(
+        Attempt attempt, Upload upload, ImageHeader header, CancellationToken abandoned)
+    {
+        var result = await processor.ConvertAsync(attempt.Work, upload, header, abandoned);
+        var converting = result.Timing.Converted;
+        imgproxy?.RecordConversion(time.GetElapsedTime(attempt.Began) - attempt.Downloading - converting, converting);
+        return result;
     }
 
     private static bool NeedsWiderExcerpt(Attempt attempt, Problem? failure, ReadOnlySpan<byte> source) =>
@@ -193,8 +208,12 @@ internal sealed class ImagePipeline(
 
     private sealed record Cached(CacheEntry Entry, CacheDecision Decision);
 
-    private sealed record Attempt(ImageWork Work, CacheLease Lease, Cached? Cached)
+    /// <param name="Began">The timestamp at which the request began to wait for its source.</param>
+    private sealed record Attempt(ImageWork Work, CacheLease Lease, Cached? Cached, long Began)
     {
+        /// <summary>The time spent fetching the source so far.</summary>
+        public TimeSpan Downloading { get; init; }
+
         /// <inheritdoc cref="SourceRead.IsWide"/>
         public bool IsWide { get; init; }
 

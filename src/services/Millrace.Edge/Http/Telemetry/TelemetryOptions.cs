@@ -15,6 +15,15 @@ public sealed record TelemetryOptions : IValidatableObject
     public string MetricsUrls { get; init; } = "";
 
     /// <summary>
+    /// Prefix of the metrics that <c>millrace imgproxy</c> provides under imgproxy's names. For example, <c>img</c>
+    /// gives <c>img_requests_total</c>. Default: none.
+    /// </summary>
+    [RegularExpression(
+        "[A-Za-z][A-Za-z0-9_.-]{0,99}",
+        ErrorMessage = "{0} must start with a letter, and have at most 100 letters, digits, underscores or hyphens")]
+    public string ImgproxyNamespace { get; init; } = "";
+
+    /// <summary>
     /// Fraction of successful requests that are logged. Rejected and failed requests are not subject to sampling.
     /// Range: 0 to 1. Default: 1.
     /// </summary>
