@@ -36,6 +36,9 @@ public readonly record struct FormatChoices(
     /// </summary>
     [JsonIgnore] public bool AllowsBaselineSource { get; init; }
 
+    /// <summary>Whether PNG output has a palette whenever the source image has one.</summary>
+    public bool KeepsPalette { get; init; }
+
     /// <summary>The effort for WebP output, from 0 to 9, or null for the encoder's default.</summary>
     public int? WebpEffort { get; init; }
 
@@ -54,7 +57,7 @@ public readonly record struct FormatChoices(
             Progressive = transform.Progressive || ProgressiveJpeg,
             Subsampling = Override(transform.Subsampling, JpegSubsampling),
         },
-        ImageFormat.Png => transform with { Progressive = transform.Progressive || InterlacedPng },
+        ImageFormat.Png => ApplyToPng(transform),
         ImageFormat.Avif => transform with { Subsampling = Override(transform.Subsampling, AvifSubsampling) },
         ImageFormat.Webp => transform with
         {
@@ -71,6 +74,12 @@ public readonly record struct FormatChoices(
         ImageFormat.Avif => AvifEffort,
         ImageFormat.Jxl => JxlEffort,
         _ => null,
+    };
+
+    private Transform ApplyToPng(Transform transform) => transform with
+    {
+        Progressive = transform.Progressive || InterlacedPng,
+        Palette = KeepsPalette && transform.Palette == PaletteUse.Auto ? PaletteUse.Source : transform.Palette,
     };
 
     private static Subsampling Override(Subsampling preset, Subsampling own) => own == Subsampling.Auto ? preset : own;

@@ -112,6 +112,9 @@ public sealed record ImageUrl
     /// </summary>
     public bool PrefersJpeg { get; init; }
 
+    /// <summary>Whether the readable part of a damaged JPEG is served. No cache may keep such a result.</summary>
+    public bool KeepsDamagedJpeg { get; init; }
+
     /// <summary>The value of the <c>cachebuster</c> option, or null. Each value has its own cache entry.</summary>
     public string? CacheBuster { get; init; }
 
@@ -142,6 +145,7 @@ public sealed record ImageUrl
         if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
         var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
         var transform = resolved.PreferJpeg(accept, source) ?? resolved.ResolveFormat(accept, source);
+        if (KeepsDamagedJpeg && source.Format == ImageFormat.Jpeg) transform = transform with { KeepsDamaged = true };
         transform = Bound?.Apply(transform, source) ?? transform;
         return MayKeepFormat(transform, source.Format)
             ? UnchangedSource.Allow(transform, source, Choices.AllowsBaselineSource)

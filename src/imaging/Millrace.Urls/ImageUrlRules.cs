@@ -54,6 +54,9 @@ public sealed record ImageUrlRules
     /// <summary>Whether high dynamic range is kept unless a URL says otherwise. Default: false.</summary>
     public bool KeepsHdr { get; init; }
 
+    /// <inheritdoc cref="ImageUrl.KeepsDamagedJpeg"/>
+    public bool KeepsDamagedJpeg { get; init; }
+
     /// <summary>Whether imgproxy's <c>crop</c> refers to the image before it is turned. Default: false.</summary>
     public bool CropsBeforeRotation { get; init; }
 

@@ -127,7 +127,7 @@ internal static class TransformGen
         ["metadata"] = Gen.OneOf("strip", "copyright", "keep"),
         ["color"] = Gen.OneOf("srgb", "keep"),
         ["animation"] = Gen.OneOf("keep", "first"),
-        ["palette"] = Gen.OneOf("auto", "true", "false"),
+        ["palette"] = Gen.OneOf("auto", "true", "false", "source"),
         ["on-damage"] = Gen.OneOf("refuse", "keep"),
         ["frames"] = Integer(1, 4),
     };

@@ -76,6 +76,8 @@ internal static class ImgproxyDefaults
         yield return new("Worker:Pool:Sandbox", "BestEffort",
             "The server starts even if a sandbox feature is unavailable. Set Worker__Pool__Sandbox=Required to "
             + "prevent that.");
+        yield return new("Pictures:Url:KeepPalette", "true");
+        yield return new("Pictures:Url:KeepDamagedJpeg", "true");
         yield return new("Metering:Enabled", "false");
         yield return new("Telemetry:RequestDetails", "Failures");
 

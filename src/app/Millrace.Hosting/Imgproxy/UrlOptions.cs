@@ -74,6 +74,19 @@ public sealed record UrlOptions : IValidatableObject
     /// </summary>
     public bool CropBeforeRotation { get; init; }
 
+    /// <summary>
+    /// Whether PNG output has a palette whenever its source has one, as with <c>palette=source</c>. Default: false, or
+    /// true for <c>millrace imgproxy</c>.
+    /// </summary>
+    public bool KeepPalette { get; init; }
+
+    /// <summary>
+    /// Whether the readable part of a truncated or corrupt JPEG is served, as with <c>on-damage=keep</c>. Such a
+    /// response has the warning <c>damaged</c> and is never cached. Default: false, or true for
+    /// <c>millrace imgproxy</c>.
+    /// </summary>
+    public bool KeepDamagedJpeg { get; init; }
+
     /// <summary>Encoder effort for WebP output. Range: 0 (fastest) to 9. Default: 3.</summary>
     [Range(0, 9)] public int? WebpEffort { get; init; }
 
@@ -144,7 +157,14 @@ public sealed record UrlOptions : IValidatableObject
         PassesSvg = PassSvg,
         KeepsHdr = KeepHdr,
         CropsBeforeRotation = CropBeforeRotation,
-        Choices = new() { WebpEffort = WebpEffort, AvifEffort = AvifEffort, JxlEffort = JxlEffort },
+        KeepsDamagedJpeg = KeepDamagedJpeg,
+        Choices = new()
+        {
+            KeepsPalette = KeepPalette,
+            WebpEffort = WebpEffort,
+            AvifEffort = AvifEffort,
+            JxlEffort = JxlEffort,
+        },
         ArgumentSeparator = ArgumentSeparator,
         Base64IncludesFileName = Base64IncludesFileName,
         AreStable = AlwaysLastModified,

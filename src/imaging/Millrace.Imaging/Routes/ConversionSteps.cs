@@ -96,8 +96,9 @@ public static class ConversionSteps
         },
         new("reduce to a palette", t => t is { Colors: not null } or { Palette: PaletteUse.Always },
             Copying & ~KeepsDepth),
+        new("keep the palette", t => t.Palette == PaletteUse.Source, Neutral),
         new("set encoder options", t => t is not { Lossless: false, NearLossless: false, Jpeg: null, Dpi: null }
-            or not { Subsampling: Subsampling.Auto, Palette: PaletteUse.Auto }, Copying),
+            or not { Subsampling: Subsampling.Auto, Palette: PaletteUse.Auto or PaletteUse.Source }, Copying),
         new("encode", t => t is not { Quality: null, Effort: null, Progressive: false }
             || t.Format != OutputFormat.Source, Neutral),
         new("limit the bytes", t => t.BytesMax is not null, Neutral) { Buffers = StepBuffers.Finished },

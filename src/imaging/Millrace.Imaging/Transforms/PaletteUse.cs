@@ -13,4 +13,7 @@ public enum PaletteUse
     Always,
 
     Never,
+
+    /// <summary>Like <see cref="Auto"/>, but allows any number of colors if the source image had a palette.</summary>
+    Source,
 }

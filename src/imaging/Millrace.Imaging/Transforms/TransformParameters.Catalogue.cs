@@ -238,7 +238,7 @@ public static partial class TransformParameters
             "all", "50", Set<int>((t, v) => t with { FramesMax = v }), t => TransformSerializer.Number(t.FramesMax)),
         Create("palette", Palettes.Value,
             "Whether PNG output uses a palette of up to 256 colors, which reduces the file size. The value 'auto' uses "
-            + "a palette if 256 colors are sufficient.",
+            + "a palette if 256 colors are sufficient, and 'source' also if the source image has one.",
             "auto", "false", Set<PaletteUse>((t, v) => t with { Palette = v }),
             t => TransformSerializer.Name(Palettes, t.Palette, PaletteUse.Auto)),
         Create("on-damage", Damages.Value,

@@ -56,7 +56,8 @@ public static partial class TransformParameters
         ("srgb", ColorPolicy.Srgb), ("keep", ColorPolicy.Keep));
 
     private static readonly ParameterChoice<PaletteUse> Palettes = new(
-        ("auto", PaletteUse.Auto), ("true", PaletteUse.Always), ("false", PaletteUse.Never));
+        ("auto", PaletteUse.Auto), ("true", PaletteUse.Always), ("false", PaletteUse.Never),
+        ("source", PaletteUse.Source));
 
     private static readonly ParameterChoice<bool> Damages = new(("refuse", false), ("keep", true));
 

@@ -22,6 +22,7 @@ internal static class PngPalette
     {
         PaletteUse.Always => true,
         PaletteUse.Never => false,
+        PaletteUse.Source when image.Bands >= 3 && image.Contains("palette") => true,
         // 8-bit grayscale needs one byte per pixel with or without a palette.
         _ => image.Bands >= 3 && Count(image, image.Contains("palette") ? ScaledMax : PaletteMax) is not null,
     };
@@ -29,7 +30,9 @@ internal static class PngPalette
     /// <summary>Returns all colors in ascending order, or null unless the image gets an exact palette.</summary>
     /// <inheritdoc cref="ShouldUse" path="/param"/>
     public static uint[]? FindColors(Image image, PaletteUse use) =>
-        use == PaletteUse.Auto && image.Bands >= 3 ? Count(image, PaletteMax)?.Order().ToArray() : null;
+        use is PaletteUse.Auto or PaletteUse.Source && image.Bands >= 3
+            ? Count(image, PaletteMax)?.Order().ToArray()
+            : null;
 
     /// <summary>Returns an RGB or RGBA pixel as a little-endian RGBA integer.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -115,6 +115,7 @@ public sealed class DialectMount
         if (result is not ParsedImageUrl parsed) return result;
         if ((CheckSize(parsed) ?? CheckQuality(parsed)) is { } error) return new InvalidUrl(error);
         if (rules.KeepsHdr && Dialect is not Imgproxy.ImgproxyDialect) parsed = KeepHdr(parsed);
+        if (rules.KeepsDamagedJpeg) parsed = parsed with { Url = parsed.Url with { KeepsDamagedJpeg = true } };
         return ListsSizes ? parsed with { Url = parsed.Url with { Bound = GetBound(GetSize(parsed)) } } : parsed;
     }
 

@@ -113,7 +113,7 @@ internal sealed class ImagePipeline(
         if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length) { Timing = timing };
         var etag = ResultETag.WithContent(representation.ETag, image.Bytes.Span);
         using var entry = new CacheEntry(image, etag, upload.Source.Length, known!, results.Build);
-        if (work.Request.UsesCache) cache.Store(attempt.Lease, entry);
+        Store(attempt, entry);
         return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
     }
 
@@ -124,6 +124,12 @@ internal sealed class ImagePipeline(
         var converting = result.Timing.Converted;
         imgproxy?.RecordConversion(time.GetElapsedTime(attempt.Began) - attempt.Downloading - converting, converting);
         return result;
+    }
+
+    private void Store(Attempt attempt, CacheEntry entry)
+    {
+        var request = attempt.Work.Request;
+        if (request.UsesCache && !request.IsPartial(entry.Image)) cache.Store(attempt.Lease, entry);
     }
 
     private static bool NeedsWiderExcerpt(Attempt attempt, Problem? failure, ReadOnlySpan<byte> source) =>

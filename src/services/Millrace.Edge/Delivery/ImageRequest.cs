@@ -2,6 +2,7 @@ using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges.State;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
@@ -73,6 +74,12 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     public CacheLabels GetLabels() => CacheLabels.Create(
         Owner.Caller.Tenant, Url.Source,
         Original is null ? Url.CacheTags : [.. Url.CacheTags, Original.Stored.CacheTag]);
+
+    /// <summary>
+    /// Whether a result shows only the readable part of its source. The file may still be being written, or a
+    /// connection without a declared length may have broken, so the result must not be cached.
+    /// </summary>
+    public bool IsPartial(ConvertedImage result) => Url.KeepsDamagedJpeg && result.IsDamaged;
 
     /// <summary>Returns the final transform for a source image.</summary>
     public Transform ResolveTransform(ImageHeader source) =>

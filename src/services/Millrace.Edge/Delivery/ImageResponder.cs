@@ -107,6 +107,9 @@ internal sealed class ImageResponder(
         headers[CachingHeaders.StatusHeader] = CachingHeaders.FormatStatus(status, response.Shared.IsCollapsed);
         ImageResponseHeaders.SetDialectHeaders(headers, response.Request, status, format);
         privateSources.Check(response.Request, representation.Version);
+        if (!representation.IsPartial) return;
+        ImageResponseHeaders.MarkPartial(headers);
+        RequestLogData.From(response.Context).IsPartial = true;
     }
 
     private readonly record struct Response(

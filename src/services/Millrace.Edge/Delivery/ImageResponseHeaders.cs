@@ -68,6 +68,14 @@ internal static class ImageResponseHeaders
         foreach (var (name, value) in request.Owner.Mount.Dialect.GetHeaders(outcome, format)) headers[name] = value;
     }
 
+    /// <summary>Warns that the image is incomplete, and removes everything with which a cache could keep it.</summary>
+    public static void MarkPartial(IHeaderDictionary headers)
+    {
+        headers.Append(ConvertEndpoint.WarningHeader, "damaged");
+        headers.CacheControl = "no-store";
+        headers.ETag = headers.LastModified = headers.Age = default;
+    }
+
     /// <summary>Sets the headers of <see cref="ImageServingOptions.DebugHeaders"/>, if they are enabled.</summary>
     public static void SetDebugHeaders(IHeaderDictionary headers, ImageResult.Ready result, ImageServingOptions options)
     {

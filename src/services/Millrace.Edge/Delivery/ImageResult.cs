@@ -56,7 +56,11 @@ internal abstract class ImageResult : IDisposable
 /// <param name="Version">The validators and caching directives of the source.</param>
 /// <param name="Source">The header of the source image, or null for a raw file that is not an image.</param>
 /// <param name="SourceBytes">The size of the source file, or 0 if unknown.</param>
-internal sealed record Representation(string ETag, SourceVersion Version, ImageHeader? Source, long SourceBytes);
+internal sealed record Representation(string ETag, SourceVersion Version, ImageHeader? Source, long SourceBytes)
+{
+    /// <inheritdoc cref="ImageRequest.IsPartial"/>
+    public bool IsPartial { get; init; }
+}
 
 /// <summary>A response body.</summary>
 /// <param name="Format">The image format, or null for a raw file that is not an image.</param>

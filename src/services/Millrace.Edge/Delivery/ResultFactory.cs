@@ -70,6 +70,9 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
     private Representation Describe(ImageRequest request, CacheEntry entry, SourceVersion version) =>
         request.Info is null
         ? new(entry.ETag, version, entry.Source.Header, entry.SourceBytes)
+        {
+            IsPartial = request.IsPartial(entry.Image),
+        }
         : Describe(request, version, entry.Source.Hash, entry.Source.Header, entry.SourceBytes);
 
     private ImageBody CreateBody(ImageRequest request, CacheEntry entry, ReadOnlyMemory<byte> source)

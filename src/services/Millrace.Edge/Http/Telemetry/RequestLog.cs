@@ -93,6 +93,7 @@ internal sealed partial class RequestLog(
             return "unheard";
         if (problem is not null) return problem.Kind.Code;
         if (facts.UsesFallback) return "fallback";
+        if (facts.IsPartial) return "partial-image";
         return context.Response.StatusCode < StatusCodes.Status400BadRequest ? null : "refused";
     }
 

@@ -18,6 +18,9 @@ internal sealed class RequestLogData
     /// <summary>Whether the source failed, so that a fallback image was requested instead.</summary>
     public bool UsesFallback { get; set; }
 
+    /// <summary>Whether the response shows only the readable part of a damaged source.</summary>
+    public bool IsPartial { get; set; }
+
     /// <summary>Records the measurements at the end of an image request.</summary>
     public void Record(long bytesIn, ConversionTiming timing) => (BytesIn, Timing) = (bytesIn, timing);
 
