@@ -15,7 +15,7 @@ internal static class ImgixParameters
         ("mark", "m"), ("mark-align", "ma markalign"), ("mark-alpha", "malph markalpha"), ("mark-base", "mb markbase"),
         ("mark-w", "mw markw"), ("mark-h", "mh markh"), ("mark-x", "mx markx"), ("mark-y", "my marky"),
         ("mark-pad", "mp markpad"), ("mark-scale", "ms markscale"),
-        ("monochrome", "mono"), ("mask-bg", "maskbg"),
+        ("monochrome", "mono"), ("mask-bg", "maskbg"), ("jpg-progressive", "jpeg-progressive"),
         ("face-pixel", "face-pixelate"), ("lp-blur", "license-plate-blur"),
     }.SelectMany(each => each.Aliases.Split(' ').Select(alias => (alias, each.Name))).ToDictionary();
 
