@@ -13,7 +13,8 @@ public sealed class MillraceOptions
     public Uri? ImageBaseUrl { get; set; }
 
     /// <summary>
-    /// The tenant ID for the <c>/t/TENANT</c> prefix of image URLs. Omit it if the host name is assigned to the tenant.
+    /// The tenant ID for the <c>/t/TENANT</c> prefix of image URLs. Omit it with <c>Pictures:Site</c>, or if the host
+    /// name is assigned to the tenant.
     /// </summary>
     public string? Tenant { get; set; }
 

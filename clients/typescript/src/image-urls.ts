@@ -26,7 +26,7 @@ export interface ImageUrlOptions {
 export interface ImageHost {
   /** The start of image URLs: the URL of the server or of its CDN. */
   baseUrl: string | URL;
-  /** The tenant ID for the `/t/TENANT` prefix. Omit it if the host name is assigned to the tenant. */
+  /** The tenant ID for the `/t/TENANT` prefix. Omit it with `Pictures:Site`, or if the tenant has the host name. */
   tenant?: string | undefined;
 }
 

@@ -89,3 +89,6 @@ public sealed record InvalidUrl(ImageUrlError Error) : UrlParseResult;
 
 /// <summary>The URL's signature is missing or wrong.</summary>
 public sealed record InvalidSignature : UrlParseResult;
+
+/// <summary>The URL is accepted without a signature, but names a source that requires one.</summary>
+public sealed record SignatureRequired : UrlParseResult;

@@ -8,6 +8,9 @@ namespace Millrace.Urls;
 /// <param name="Allowed">A human-readable description of the allowed values.</param>
 public sealed record ImageUrlError(string Option, string Value, string Allowed)
 {
+    /// <summary>The value of <see cref="Allowed"/> if a preset does not exist.</summary>
+    public const string ExistingPreset = "the name of an existing preset";
+
     private const int DisplayLengthMax = 100;
 
     /// <summary>Creates an error, truncating the option name and value.</summary>

@@ -106,6 +106,10 @@ public sealed record ImageUrlRules
     /// <summary>The replacements applied to each source URL, in order, before the base URL is added.</summary>
     public IReadOnlyList<SourceReplacement> Replacements { get; init; } = [];
 
+    /// <summary>Returns these rules with further presets, which replace those of the same name.</summary>
+    public ImageUrlRules AddPresets(IReadOnlyDictionary<string, string> presets) =>
+        this with { Presets = presets.UnionBy(Presets, preset => preset.Key).ToDictionary() };
+
     /// <summary>Returns the only server rules that tenants inherit.</summary>
     public ImageUrlRules GetInheritedRules() => Default with
     {

@@ -72,7 +72,7 @@ public static class EdgeComposition
         services.AddSingleton<ConvertErrorHandler>();
         services.AddSingleton<OutputFormatCheck>();
         services.AddSingleton<ConversionStage>();
-        services.AddSingleton<RequestHead>();
+        services.AddSingleton<RequestHead>().AddSingleton<CallerPresets>();
         services.AddSingleton<ConvertResponder>();
         services.AddSingleton<ConvertEndpoint>();
         services.AddImageUrls();

@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Availability;
+using Millrace.Core.Identity;
 using Millrace.Management.Budgets;
 using Millrace.Management.Callers;
 using Millrace.Management.Discovery;
@@ -50,6 +51,7 @@ public static class ManagementHttp
         services.AddSingleton<FeedEndpoints>().AddSingleton<RegionEndpoints>().AddSingleton<StatusEndpoints>();
         services.AddSingleton<PublicUrls>().AddSingleton<WhoAmIEndpoints>().AddSingleton<UrlEndpoints>();
         services.TryAddSingleton(new Lazy<EdgeUrlSettings>(EdgeUrlSettings.Default));
+        services.TryAddSingleton(new SiteTenant(""));
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
         services.AddSingleton<ReportAccess>().AddSingleton<ReportEndpoints>().AddSingleton<TenantListEndpoint>();
         services.AddSingleton<BudgetEndpoints>().AddHostedService<BudgetMonitor>();

@@ -138,6 +138,22 @@ public sealed class ImageUrlOwnerTests
         await wrong.ProblemAsync(403, "signature-invalid");
     }
 
+    [Theory]
+    [InlineData("anna", 200)]
+    [InlineData("nobody", 404)]
+    [InlineData("gone", 404)]
+    public async Task Get_WithSiteId_IsServedOnlyIfTheTenantExists(string site, int status)
+    {
+        await using var origin = await OriginAsync();
+        await using var server = await StartAsync(
+            origin, ("Pictures:Site", site),
+            ("Pictures:SigningPairs:0:Key", Servers.Key), ("Pictures:SigningPairs:0:Salt", Servers.Salt));
+
+        using var response = await GetAsync(server, Signed("/w:3/", origin, Servers));
+
+        Assert.Equal(status, (int)response.StatusCode);
+    }
+
     [Fact]
     public async Task Get_SameUrlAfterTenantChanges_UsesNewPresetsAndSigningPairs()
     {

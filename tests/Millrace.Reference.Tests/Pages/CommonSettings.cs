@@ -10,7 +10,7 @@ internal static class CommonSettings
     [
         ("Image URLs",
         [
-            "Pictures:SigningPairs:0", "Pictures:SigningPairs:0:Key", "Pictures:SigningPairs:0:Salt",
+            "Pictures:Site", "Pictures:SigningPairs:0", "Pictures:SigningPairs:0:Key", "Pictures:SigningPairs:0:Salt",
             "Pictures:AllowUnsigned", "Pictures:Dialect", "Pictures:Url:BaseUrl", "Pictures:Url:Defaults",
             "Pictures:Url:Presets:0", "Pictures:Url:AutoFormats:0", "Pictures:Watermark:Path", "Pictures:Fallback",
             "Pictures:AllowOrigins:0",

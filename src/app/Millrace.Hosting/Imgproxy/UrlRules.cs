@@ -12,6 +12,9 @@ internal static class UrlRules
     /// <summary>The setting for the dialect that is served at the root.</summary>
     public const string DialectSetting = "Pictures:Dialect";
 
+    /// <summary>The setting for the tenant to which the server's own URLs belong.</summary>
+    public const string SiteSetting = "Pictures:Site";
+
     // The container image sets IMGPROXY_BIND to this address, so its users have nothing to remove.
     private const string ContainerUrl = "http://0.0.0.0:8080";
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Millrace.Configuration;
+using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Hosting.Configuration;
@@ -32,6 +33,7 @@ internal static class ManagementHost
         builder.Services.AddManagementStore();
         builder.Services.AddSingleton(provider =>
             new Lazy<EdgeUrlSettings>(() => ReadUrlSettings(provider.GetRequiredService<IConfiguration>())));
+        builder.Services.AddSingleton(new SiteTenant(builder.Configuration[UrlRules.SiteSetting] ?? ""));
         builder.Services.AddSingleton(new OidcConsoleClient(
             builder.Configuration[$"{ConsoleOptions.Section}:{nameof(ConsoleOptions.OidcClientId)}"] ?? ""));
         builder.Services.AddManagementHttp(RandomNumberGenerator.GetInt32(int.MaxValue));

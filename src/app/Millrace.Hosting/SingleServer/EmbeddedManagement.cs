@@ -4,8 +4,10 @@ using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
 using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
 using Millrace.Management;
+using Millrace.Management.Routes;
 using Millrace.Web;
 
 namespace Millrace.Hosting.SingleServer;
@@ -38,6 +40,9 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
     /// <summary>The in-process receiver of the edge's status reports.</summary>
     public IStatusReceiver Status => Services.GetRequiredService<IStatusReceiver>();
 
+    /// <summary>The site, with its name resolved to an ID.</summary>
+    public SiteTenant Site => Services.GetRequiredService<SiteTenant>();
+
     /// <summary>Opens the database, starts the listener and creates the first tenant if none exists.</summary>
     /// <exception cref="SettingsException">The management settings are invalid.</exception>
     public static async Task<EmbeddedManagement> StartAsync(
@@ -47,6 +52,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         if (arguments.SettingsFile is { } file) settings.Add(file.FullName);
         if (File.Exists(folder.SettingsPath)) settings.Add(folder.SettingsPath);
         var overrides = GetDirectorySettings(folder);
+        arguments.AddUrlSettings(overrides);
         if (arguments.AdminUrls is { } urls) overrides[AdminListenerOptions.UrlsSetting] = urls;
         var builder = ManagementHost.Compose(new AdminListenerOptions().Urls, settings, overrides, arguments.JsonLog);
         builder.Services.AddSettings<AdminListenerOptions>();
@@ -64,6 +70,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
             app.MapManagement();
             await app.StartAsync(cancellationToken);
             await Seeding.RunAsync(app.Services, folder.FirstKey, cancellationToken);
+            await ResolveSiteAsync(app.Services, cancellationToken);
             folder.WriteManagementUrl(GetAddress(app));
             return new EmbeddedManagement(app);
         }
@@ -78,6 +85,22 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
     {
         await _app.StopAsync();
         await _app.DisposeAsync();
+    }
+
+    // The edge knows tenants only by their IDs.
+    private static async Task ResolveSiteAsync(IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var site = services.GetRequiredService<SiteTenant>();
+        if (site.Id is not { } name) return;
+        var found = await services.GetRequiredService<TenantNames>().ResolveAsync(name, cancellationToken);
+        site.Id = found.Error switch
+        {
+            null => found.Value,
+            { Code: ManagementErrorCode.NotFound } => throw new InvalidDataException(
+                $"{UrlRules.SiteSetting}: no account has the name or ID '{name}'. The account of a new server is named "
+                + "'first'. To see all names, start without this setting, and run 'millrace tenants list'."),
+            var error => throw new InvalidDataException($"{UrlRules.SiteSetting}: {error.Message}"),
+        };
     }
 
     private static string GetAddress(WebApplication app) => Loopback.ToLocalUrl(RoleHost.GetListenUrls(app).First());

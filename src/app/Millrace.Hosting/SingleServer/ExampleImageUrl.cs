@@ -44,6 +44,8 @@ internal static class ExampleImageUrl
             var signing = mount.Apply(new SigningPolicy(
                 [.. options.SigningPairs.Select(pair => new UrlSigningPair("settings", pair.Key, pair.Salt))],
                 options.SignatureSize));
+            if (signing.Pairs.Count == 0 && options.Site.Length > 0)
+                return "image URLs must be signed: use the web console or 'millrace url sign'";
             if (signing.Pairs.Count == 0)
             {
                 return "image URLs must be signed: set Pictures:SigningPairs:0:Key and Pictures:SigningPairs:0:Salt, "

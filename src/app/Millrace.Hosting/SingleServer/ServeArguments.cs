@@ -1,3 +1,4 @@
+using Millrace.Hosting.Imgproxy;
 using Millrace.Hosting.Roles;
 using Millrace.Worker.Pool;
 
@@ -31,6 +32,13 @@ internal sealed record ServeArguments
     public SandboxRequirement Sandbox { get; init; }
 
     public bool JsonLog { get; init; }
+
+    /// <summary>Adds the options that affect image URLs, which both the edge and management need.</summary>
+    public void AddUrlSettings(Dictionary<string, string?> settings)
+    {
+        if (Images is { } images) settings[SourceStores.FolderSetting] = images.FullName;
+        if (Dialect is { } dialect) settings[UrlRules.DialectSetting] = dialect;
+    }
 
     /// <summary>Returns an error message if the listen URLs are not allowed; otherwise, null.</summary>
     public string? Validate() => Loopback.Validate(Urls, Open) ?? (AdminUrls, Open) switch

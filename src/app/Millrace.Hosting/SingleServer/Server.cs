@@ -111,7 +111,7 @@ internal static class Server
         services.AddSingleton(management.Feed).AddEdgeIdentity(
             RandomNumberGenerator.GetInt32(int.MaxValue), IdentityRole.Embedded);
         services.AddSingleton(management.Purges).AddSingleton(management.Originals).AddAccountDescription();
-        services.AddSingleton(management.Status).AddEdgeStatusReports();
+        services.AddSingleton(management.Site).AddSingleton(management.Status).AddEdgeStatusReports();
         services.AddHostedService<TenantTableWaiter>();
         services.AddHostedService(provider => ActivatorUtilities.CreateInstance<UnknownTenantsCheck>(
             provider, management.Services.GetRequiredService<TenantNames>()));
@@ -130,8 +130,7 @@ internal static class Server
             ["Edge:Internal:SecretFile"] = folder.SecretPath,
         };
         if (arguments.MetricsUrls is { } metrics) settings[Settings.MetricsSetting] = metrics;
-        if (arguments.Images is { } images) settings[SourceStores.FolderSetting] = images.FullName;
-        if (arguments.Dialect is { } dialect) settings[UrlRules.DialectSetting] = dialect;
+        arguments.AddUrlSettings(settings);
         if (arguments.Sandbox != SandboxRequirement.Required)
             settings["Worker:Pool:Sandbox"] = arguments.Sandbox.ToString();
         if (arguments.Kernels is { } kernels)

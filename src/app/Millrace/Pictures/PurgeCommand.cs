@@ -14,7 +14,8 @@ internal static class PurgeCommand
     private static readonly Argument<string> Tenant = new("tenant")
     {
         Description = "Tenant name or ID. With --edge, only an ID works. URLs without a tenant belong to the tenant in "
-            + "Pictures:Tenant ('open' by default), which needs --data or --edge unless management knows it.",
+            + "Pictures:Site, or else in Pictures:Tenant ('open' by default), which needs --data or --edge unless "
+            + "management knows it.",
     };
 
     private static readonly Option<string?> Source = new("--source")

@@ -81,7 +81,7 @@ internal sealed class EdgeOperations(MillraceClient client, Uri address)
         if (result.TryGetProperty("unknownTenant", out _))
         {
             return ServerConnection.Reject($"The edge at {address} has no tenant '{tenant}'. See 'millrace tenants "
-                + "list'. With --edge, specify the ID. URLs without a tenant belong to 'open' by default.");
+                + "list'. With --edge, specify the ID. URLs without a tenant belong to Pictures:Site, or to 'open'.");
         }
         Console.Out.WriteLine($"{address}: {GetText(result, "purged")} purged.");
         return ExitCode.Done;

@@ -18,9 +18,6 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
 
     public DialectMount Mount => Owner.Dialects[0].Mount;
 
-    /// <summary>Whether the server has tenants with API keys, but the URL belongs to none of them.</summary>
-    public bool BypassesTenants { get; init; }
-
     /// <summary>Finds the dialect of a URL.</summary>
     /// <param name="name">The dialect to use, or null to select it as the server would.</param>
     /// <exception cref="InvalidDataException">The settings are invalid, or no dialect matches the URL.</exception>

@@ -16,11 +16,11 @@ namespace Millrace.Url;
 internal static class UrlCommand
 {
     private const string NoKeyMessage = "No signing key is configured. Use --key and --salt, set IMGPROXY_KEY and "
-        + "IMGPROXY_SALT, or load the key from the settings with --data or --settings. To sign with a tenant's "
-        + "pair, add --tenant.";
+        + "IMGPROXY_SALT, or load the key from the settings with --data or --settings. A pair from the console or from "
+        + "'millrace signing-pairs' needs a running server, and either Pictures:Site in those settings or --tenant.";
 
     private const string NoTenantMessage = "the URL names no tenant, so it cannot use originals that were stored with "
-        + "an API key; sign it with --tenant NAME";
+        + "an API key; set Pictures:Site, or sign it with --tenant NAME";
 
     private static readonly Argument<string> Url = new("url")
     {
@@ -43,7 +43,8 @@ internal static class UrlCommand
     private static readonly Option<string?> Tenant = new("--tenant")
     {
         Description = "Name or ID of the tenant whose signing pairs, presets and sources apply. Requires a running "
-            + "server. Default: the tenant in the URL's /t/TENANT/ prefix, or the tenant of its host name.",
+            + "server. Default: the tenant in the URL's /t/TENANT/ prefix, the tenant of its host name, or "
+            + "Pictures:Site.",
         Recursive = true,
     };
 
@@ -77,7 +78,8 @@ internal static class UrlCommand
         };
     }
 
-    // The server's own URLs, and any URL with --key, are handled from the settings, so no server needs to be running.
+    // Without a site, the server's own URLs are handled from the settings, so no server needs to be running. The same
+    // applies to any URL with --key.
     private static Task<int> RunAsync(
         ParseResult parsed, Func<ConfiguredUrl, int> local, Func<TenantUrlClient, string, Task<int>> remote,
         CancellationToken cancellationToken) => RoleHost.GuardAsync(async () =>
@@ -86,11 +88,14 @@ internal static class UrlCommand
         if (url.Contains('#', StringComparison.Ordinal))
             Console.Error.WriteLine("millrace: warning: the URL ends at '#'. In a file name, write %23 instead.");
         var location = UrlLocation.Split(url, UrlRules.Read(configuration).PathPrefix);
-        if (!UsesManagement(parsed, location)) return local(Configure(parsed, location, configuration));
+        var site = configuration[UrlRules.SiteSetting] is { Length: > 0 } name ? name : null;
+        if (!UsesManagement(parsed, location, site)) return local(Configure(parsed, location, configuration));
         var tenant = GetNamedTenant(parsed, location);
         var status = tenant is not null ? ExitCode.Done : await ConnectAsync(parsed, async client =>
         {
-            tenant = await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken);
+            if (HasHostName(location))
+                tenant = await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken);
+            tenant ??= site;
             return ExitCode.Done;
         });
         if (tenant is not null)
@@ -106,7 +111,7 @@ internal static class UrlCommand
     private static string? GetNamedTenant(ParseResult parsed, UrlLocation location) =>
         parsed.GetValue(Tenant) ?? (location.Tenant is { } segment ? Uri.UnescapeDataString(segment) : null);
 
-    private static bool UsesManagement(ParseResult parsed, UrlLocation location)
+    private static bool UsesManagement(ParseResult parsed, UrlLocation location, string? site)
     {
         var hasOverride = (parsed.GetValue(Key) ?? parsed.GetValue(Salt) ?? parsed.GetValue(Dialect)) is not null;
         if (parsed.GetValue(Tenant) is not null)
@@ -114,12 +119,15 @@ internal static class UrlCommand
             if (!hasOverride) return true;
             throw new InvalidDataException("--tenant cannot be combined with --key, --salt or --dialect.");
         }
-        return !hasOverride && CanAskForTenant(parsed, location);
+        return !hasOverride && CanAskForTenant(parsed, location, site);
     }
 
-    private static bool CanAskForTenant(ParseResult parsed, UrlLocation location) => location.Tenant is null
-        ? Uri.CheckHostName(location.Host) == UriHostNameType.Dns && NamesManagement(parsed)
-        : NamesManagement(parsed) || (parsed.GetValue(Data) is null && AdminOptions.HasAddressVariable());
+    private static bool CanAskForTenant(ParseResult parsed, UrlLocation location, string? site) =>
+        location.Tenant is null && site is null
+            ? HasHostName(location) && NamesManagement(parsed)
+            : NamesManagement(parsed) || (parsed.GetValue(Data) is null && AdminOptions.HasAddressVariable());
+
+    private static bool HasHostName(UrlLocation location) => Uri.CheckHostName(location.Host) == UriHostNameType.Dns;
 
     private static bool NamesManagement(ParseResult parsed) => AdminOptions.HasConnectionOption(parsed)
         || (parsed.GetValue(Data) is { } data && DataDirectory.HasManagement(data));
@@ -159,7 +167,7 @@ internal static class UrlCommand
     }
 
     // This is not an error, because such a URL still serves the originals that were stored with --open.
-    private static bool LacksTenant(ConfiguredUrl url) => url.BypassesTenants
+    private static bool LacksTenant(ConfiguredUrl url) => url.Owner.Model == UrlModel.Server
         && OriginalPath.IsSource(UrlExplanation.Explain(url.Location, url.Owner, TimeProvider.System).Source);
 
     private static int Print(ExplainedUrl explained)
@@ -186,11 +194,12 @@ internal static class UrlCommand
 
         // The key on the command line also replaces the dialect's own key.
         var mount = url.Mount.WithoutKey();
+        var bypassesTenants = location.Tenant is null && NamesManagement(parsed)
+            && string.IsNullOrEmpty(configuration["Pictures:Tenant"] + configuration[UrlRules.SiteSetting]);
+        var model = bypassesTenants ? UrlModel.Server : UrlModel.Only;
         return url with
         {
-            Owner = url.Owner with { Signing = signing, Dialects = [dialect with { Mount = mount }] },
-            BypassesTenants = location.Tenant is null && NamesManagement(parsed)
-                && configuration["Pictures:Tenant"] is null,
+            Owner = url.Owner with { Signing = signing, Dialects = [dialect with { Mount = mount }], Model = model },
         };
     }
 

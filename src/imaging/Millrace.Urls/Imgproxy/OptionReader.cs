@@ -114,7 +114,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
     private ImageUrlError? ReadPreset(string name, ref UrlDraft draft)
     {
         if (!rules.Presets.TryGetValue(name, out var options))
-            return ImageUrlError.Create(UrlOptionCatalogue.Preset.Name, name, "the name of an existing preset");
+            return ImageUrlError.Create(UrlOptionCatalogue.Preset.Name, name, ImageUrlError.ExistingPreset);
         draft.DependsOnSettings = true;
         _presets ??= [];
         // Ignore direct and indirect recursive references, so that the preset is applied only once.

@@ -33,7 +33,7 @@ public static class PresetParser
         var inherited = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var name in names)
         {
-            if (Expand(name, presets) is not { } values) return Reject(name, "the name of an existing preset");
+            if (Expand(name, presets) is not { } values) return Reject(name, ImageUrlError.ExistingPreset);
             foreach (var (key, value) in values) inherited[key] = value;
         }
         foreach (var (key, _) in parameters) inherited.Remove(key);

@@ -29,6 +29,18 @@ internal sealed record UrlContext(UrlLocation Location, UrlOwner Owner, OwnerDia
         return Mounted.Mount.Parse(Dialect.Sign(UnsignedTarget, signing), signing, Rules);
     }
 
+    /// <summary>Returns whether a target is rejected only because its source requires a signature.</summary>
+    public bool RequiresSignature(string target) => Mounted.Mount.Parse(target, Signing, Rules) is SignatureRequired;
+
+    /// <summary>Returns the model's hint if a preset or the source is rejected, or an empty string.</summary>
+    public string ExplainModel() => ParseAsSigned() switch
+    {
+        InvalidUrl { Error.Allowed: ImageUrlError.ExistingPreset } => Owner.Model.ExplainPresets(),
+        ParsedImageUrl { Url.Source: var source } when !Allows(source) => Owner.Model.ExplainSources(),
+        ParsedInfoUrl { Url.Source: var source } when !Allows(source) => Owner.Model.ExplainSources(),
+        _ => "",
+    };
+
     /// <summary>Returns the complete path for a target.</summary>
     public string GetPath(string target) =>
         $"{Owner.PathPrefix}{(Location.Tenant is { } tenant ? "/t/" + tenant : "")}{Mounted.Mount.PathPrefix}{target}";
@@ -36,4 +48,6 @@ internal sealed record UrlContext(UrlLocation Location, UrlOwner Owner, OwnerDia
     public UrlPart ExplainMissingSignature() => MayLackKeys
         ? new("signature", "none; unless unsigned URLs are allowed, add one with 'millrace url sign'")
         : new("signature", "rejected: the URL has no signature; sign it first", Rejected: true);
+
+    private bool Allows(string source) => Mounted.AllowsSource(source) && Mounted.ServerAllowsSource(source);
 }

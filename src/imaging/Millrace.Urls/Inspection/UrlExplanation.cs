@@ -1,3 +1,4 @@
+using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Inspection;
@@ -18,7 +19,7 @@ public static class UrlExplanation
             ? ImgproxyExplanation.Explain(ImageUrlParts.Split(context.Location.Target, context.Rules), context, time)
             : [new("dialect", context.Dialect.Name), ExplainSignature(context),
                 .. RequestExplanation.Explain(context, time)];
-        var explained = new ExplainedUrl([.. first, .. parts]);
+        var explained = AddNotes(new([.. first, .. parts]), context);
         return context.ParseAsSigned() switch
         {
             ParsedImageUrl { Url: var url } =>
@@ -31,6 +32,18 @@ public static class UrlExplanation
     /// <summary>Returns whether an owner accepts the signature of a URL, or its lack of one.</summary>
     public static bool IsAuthorized(UrlLocation location, UrlOwner owner) => owner.Find(location) is { } context
         && context.Dialect.Parse(context.Location.Target, context.Signing, context.Rules) is not InvalidSignature;
+
+    private static ExplainedUrl AddNotes(ExplainedUrl explained, UrlContext context)
+    {
+        var target = context.Location.Target;
+        if (context.RequiresSignature(target))
+            return new([.. explained.Parts, new("access", "rejected: " + UrlModelHints.SignatureRequired, true)]);
+        if (explained.Valid) return explained;
+        var note = context.ExplainModel();
+        if (note.Length == 0 && context.Dialect.Parse(target, context.Signing, context.Rules) is InvalidSignature)
+            note = context.Owner.Model.ExplainSignature();
+        return note.Length == 0 ? explained : new([.. explained.Parts, new("note", note.TrimStart())]);
+    }
 
     private static UrlPart ExplainSignature(UrlContext context)
     {

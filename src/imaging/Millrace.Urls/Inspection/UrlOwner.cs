@@ -15,6 +15,9 @@ public sealed record UrlOwner(string PathPrefix, SigningPolicy Signing, IReadOnl
     /// </summary>
     public bool MayLackKeys { get; init; }
 
+    /// <summary>The model that errors refer to.</summary>
+    public UrlModel Model { get; init; }
+
     /// <summary>Selects the dialect of a URL as the server would. Returns null if no dialect matches.</summary>
     internal UrlContext? Find(UrlLocation location) =>
         Dialects.FirstOrDefault(each => each.Mount.Matches(location.Host, location.Target)) is { } found

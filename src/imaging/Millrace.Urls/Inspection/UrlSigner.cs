@@ -28,8 +28,10 @@ public static class UrlSigner
         if (owner.Find(location) is not { } context) return new SigningResult.Invalid(owner.DescribeMismatch());
         var (signing, target) = (context.Signing, context.UnsignedTarget);
         var pair = context.Dialect.HasSignatures && signing.Pairs.Count > 0 ? signing.Pairs[0] : null;
-        if (Check(context) is { } error) return new SigningResult.Invalid(error);
+        if (Check(context) is { } error) return new SigningResult.Invalid(error + context.ExplainModel());
         if (pair is null && context.Dialect.HasSignatures && !signing.AllowsUnsigned) return new SigningResult.NoKey();
+        if (pair is null && context.RequiresSignature(target))
+            return new SigningResult.Invalid(UrlModelHints.SignatureRequired);
         var path = context.GetPath(pair is null ? target : context.Dialect.Sign(target, signing));
         return new SigningResult.Done(new(location.Origin + path, path, pair is not null) { Pair = pair?.Id });
     }

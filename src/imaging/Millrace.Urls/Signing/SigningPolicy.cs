@@ -18,4 +18,9 @@ public sealed record SigningPolicy(IReadOnlyList<UrlSigningPair> Pairs, int Sign
 
     /// <summary>Whether unsigned URLs are accepted.</summary>
     public bool AllowsUnsigned { get; init; }
+
+    /// <summary>
+    /// Selects the sources that a URL can name only if one of <see cref="Pairs"/> has signed it. Null selects none.
+    /// </summary>
+    public Func<string, bool>? IsProtected { get; init; }
 }

@@ -11,6 +11,9 @@ public sealed record KeyIdentity(
     [property: Description("The active regions that may serve the tenant.")] IReadOnlyList<RegionUrl> Regions,
     [property: Description("Host names that serve the tenant's image URLs.")] IReadOnlyList<string> Hosts)
 {
+    [Description("True if the tenant is the server's site, whose image URLs need no /t/ prefix. Otherwise omitted.")]
+    public bool? Site { get; init; }
+
     [Description(RegionUrl.DefaultDescription)]
     public string? PublicUrl { get; init; }
 }

@@ -6,13 +6,12 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
-using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Edge.Conversion;
 
 /// <summary>Validates the request headers and query string before the body is read.</summary>
-internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
+internal sealed class RequestHead(ImageLimits limits, CallerPresets presets)
 {
     /// <summary>Kestrel moves Content-Length to this header if the request also has Transfer-Encoding.</summary>
     private const string DisplacedLengthHeader = "X-Content-Length";
@@ -28,7 +27,11 @@ internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
 
     /// <summary>Returns the presets that an authenticated request can name.</summary>
     public IReadOnlyDictionary<string, string> GetPresets(HttpContext context) =>
-        CallerPresets.Get(AuthenticatedCaller.From(context).Caller, rules);
+        presets.Get(AuthenticatedCaller.From(context).Caller);
+
+    /// <inheritdoc cref="CallerPresets.AddHint"/>
+    public Problem AddPresetHint(HttpContext context, Problem problem) =>
+        presets.AddHint(problem, AuthenticatedCaller.From(context).Caller);
 
     /// <summary>Validates the request, and adds the transform in <paramref name="query"/> to the context.</summary>
     public (ConversionContext Call, Problem? Problem) Read(HttpRequest request, ConversionContext call, string query)
@@ -42,7 +45,7 @@ internal sealed class RequestHead(ImageLimits limits, ImageUrlRules rules)
         var parsing = PresetParser.Parse(query, GetPresets(request.HttpContext));
         return parsing.Transform is { } transform
             ? (call with { Transform = transform }, CheckWatermark(transform, media))
-            : (call, WithConnectionClose(ToProblem(parsing.Refusal!)));
+            : (call, WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Refusal!))));
     }
 
     /// <summary>Validates an info request, whose query string selects the metadata to return.</summary>

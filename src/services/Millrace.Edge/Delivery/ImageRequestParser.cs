@@ -116,6 +116,7 @@ internal sealed class ImageRequestParser(
     {
         InvalidUrl invalid => ImageUrlProblems.From(invalid.Error),
         ParsedInfoUrl => ImageUrlProblems.ForDisabledInfo(),
+        SignatureRequired => ImageUrlProblems.ForMissingSignature(),
         _ => Problem.Create(ImageUrlProblems.SignatureInvalid),
     };
 

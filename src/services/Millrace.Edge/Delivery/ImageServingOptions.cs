@@ -13,11 +13,22 @@ public sealed record ImageServingOptions : IValidatableObject
 {
     public const string Section = "Pictures";
 
+    private const string DefaultTenant = "open";
+
     /// <summary>
-    /// Tenant for the server's own URLs, which are the URLs that select no tenant by host name or by <c>/t/TENANT/</c>.
-    /// Default: <c>open</c>.
+    /// Account whose originals, signing pairs and presets work in image URLs without <c>/t/TENANT/</c>, together with
+    /// these settings. The account of a new server is named <c>first</c>. Its plan applies to those URLs, and its keys
+    /// can sign them for every source in <c>Pictures:Sources</c>. In a region, use the tenant's ID, on the edges and on
+    /// management. Ignored with <c>--open</c>. Default: none.
     /// </summary>
-    [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = "open";
+    public string Site { get; init; } = "";
+
+    /// <summary>
+    /// Tenant ID under which the server's own URLs are recorded if <c>Site</c> is not set. These are the URLs that
+    /// select no tenant by host name or by <c>/t/TENANT/</c>. Unlike with <c>Site</c>, unsigned URLs can use this
+    /// tenant's originals without its permission. Default: <c>open</c>.
+    /// </summary>
+    [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = DefaultTenant;
 
     /// <summary>
     /// URL dialect to serve at the root, in addition to those in <c>Dialects</c>: <c>imgproxy</c>, <c>thumbor</c>,
@@ -155,6 +166,8 @@ public sealed record ImageServingOptions : IValidatableObject
             yield return new("SigningPairs: each Key (IMGPROXY_KEY) and Salt (IMGPROXY_SALT) must be "
                 + "an even number of hexadecimal digits.");
         }
+        if (Site.Length > 0 && Tenant != DefaultTenant)
+            yield return new("Site: cannot be combined with Pictures:Tenant, which it replaces. Remove one of them.");
         if (ServerDialects.Check(this) is { } error) yield return new(error);
         if (!Base64.IsValid(FallbackData)) yield return new("FallbackData: not valid Base64.");
         foreach (var origin in AllowOrigins.Where(origin => !IsOrigin(origin)))

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
+using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
@@ -38,6 +39,8 @@ internal static class ImageUrlComposition
             provider.GetRequiredService<IOptions<ImageServingOptions>>().Value.ReadFallbackImage()));
         AddCache(services);
         services.AddSingleton(CreateDialects);
+        services.TryAddSingleton(
+            provider => new SiteTenant(provider.GetRequiredService<IOptions<ImageServingOptions>>().Value.Site));
         services.AddSingleton<OwnerPolicies>();
         services.AddSingleton<ImageRequestParser>();
         services.AddSingleton<WatermarkResolver>();

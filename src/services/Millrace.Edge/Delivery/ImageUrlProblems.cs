@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Urls;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery;
 
@@ -59,9 +61,25 @@ internal static class ImageUrlProblems
     public static Problem ForUnknownTenant() => Problem.Create(
         InvalidUrl with { Advice = "Check the tenant name after /t/ in the URL." }, "The tenant does not exist.");
 
-    public static Problem ForUnknownDialect() => Problem.Create(
-        InvalidUrl with { Advice = "Correct the URL, or add its dialect to the server's or the tenant's dialects." },
-        "No URL dialect is served at this host name and path.");
+    public static Problem ForUnknownSite() => Problem.Create(
+        InvalidUrl with { Advice = "Correct that setting. In a region, it must be the tenant's ID, not its name." },
+        "The tenant in Pictures:Site does not exist.");
+
+    public static Problem ForUnknownDialect(UrlModel model)
+    {
+        var advice = model == UrlModel.Tenant
+            ? "The URL names a tenant, so Pictures:Dialects does not apply. Use 'millrace dialects put'."
+            : "Correct the URL, or add its dialect to Pictures:Dialects.";
+        return Problem.Create(
+            InvalidUrl with { Advice = advice }, "No URL dialect is served at this host name and path.");
+    }
+
+    public static Problem ForMissingSignature() =>
+        SourceProblems.NotAllowed() with { Detail = UrlModelHints.SignatureRequired };
+
+    /// <summary>Says where the pairs, sources or presets of a URL's model are configured.</summary>
+    public static Problem AddHint(Problem problem, UrlModel model) =>
+        problem with { Detail = problem.Detail + GetHint(problem, model) };
 
     /// <summary>Describes an error to a dialect.</summary>
     public static UrlFailure ToFailure(Problem problem) => new(
@@ -107,4 +125,11 @@ internal static class ImageUrlProblems
     public static bool AllowsFallback(Problem problem) =>
         problem.Kind.Status is StatusCodes.Status404NotFound or StatusCodes.Status422UnprocessableEntity
             or StatusCodes.Status502BadGateway or StatusCodes.Status504GatewayTimeout;
+
+    private static string GetHint(Problem problem, UrlModel model)
+    {
+        if (problem.Kind.Code == SignatureInvalid.Code) return model.ExplainSignature();
+        if (problem.Allowed == ImageUrlError.ExistingPreset) return model.ExplainPresets();
+        return problem.Detail == SourceProblems.NotAllowed().Detail ? model.ExplainSources() : "";
+    }
 }

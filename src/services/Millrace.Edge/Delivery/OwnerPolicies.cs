@@ -16,19 +16,20 @@ namespace Millrace.Edge.Delivery;
 
 /// <summary>
 /// Finds the owner of an image URL: the tenant with the host name, otherwise the tenant in a <c>/t/TENANT/</c> prefix,
-/// otherwise the server. Then finds the owner's dialect for the rest of the URL.
+/// otherwise the site or the server. Then finds the owner's dialect for the rest of the URL.
 /// </summary>
 /// <param name="rules">The rules for the server's own URLs.</param>
 /// <param name="identities">The known tenants, or null in open mode, where any tenant name is accepted.</param>
 internal sealed class OwnerPolicies(
     IOptions<ImageServingOptions> options, ImageUrlRules rules, ImageLimits limits, ServerDialects server,
-    IRegionDirectory regions, IdentityCache? identities = null, WithoutApi? withoutApi = null)
+    SiteTenant site, IRegionDirectory regions, IdentityCache? identities = null, WithoutApi? withoutApi = null)
 {
     private const string TenantPrefix = "/t/";
     private static readonly TenantExtras NoExtras = new();
 
     // A tenant's settings are replaced as a whole when they change, so they can serve as the key.
     private readonly ConditionalWeakTable<TenantExtras, MountedDialect[]> _tenantDialects = [];
+    private readonly ConditionalWeakTable<TenantExtras, SiteRules> _siteRules = [];
 
     private readonly ImageUrlRules _tenantRules = rules.GetInheritedRules();
 
@@ -41,22 +42,22 @@ internal sealed class OwnerPolicies(
     public OwnerPolicy? Find(string host, ref string target, out Problem? problem)
     {
         if (target.StartsWith(rules.PathPrefix, StringComparison.Ordinal)) target = target[rules.PathPrefix.Length..];
-        if (FindOwner(host, ref target, out problem) is not var (caller, isServer)) return null;
+        if (FindOwner(host, ref target, out problem) is not var (caller, model)) return null;
 
         // This precedes all other checks, because a region receives neither the dialects nor the keys of such a tenant.
         problem = regions.CheckResidency(caller);
         if (problem is not null) return null;
-        if (MountedDialect.Find(isServer ? server.All : GetDialects(caller), host, ref target) is { } dialect)
-            return isServer ? ForServer(caller, dialect) : ForTenant(caller, dialect);
-        problem = ImageUrlProblems.ForUnknownDialect();
+        if (MountedDialect.Find(GetDialects(caller, model), host, ref target) is { } dialect)
+            return model == UrlModel.Tenant ? ForTenant(caller, dialect) : ForServer(caller, dialect, model);
+        problem = ImageUrlProblems.ForUnknownDialect(model);
         return null;
     }
 
-    private (Caller Caller, bool IsServer)? FindOwner(string host, ref string target, out Problem? problem)
+    private (Caller Caller, UrlModel Model)? FindOwner(string host, ref string target, out Problem? problem)
     {
         problem = null;
-        if (withoutApi is not null) return (CreateUnlimitedCaller(null), true);
-        if (identities is null) return (CreateUnlimitedCaller(RemoveTenantPrefix(ref target)), true);
+        if (withoutApi is not null) return (CreateUnlimitedCaller(null), UrlModel.Only);
+        if (identities is null) return (CreateUnlimitedCaller(RemoveTenantPrefix(ref target)), UrlModel.Only);
         if (identities.UsableTable is not { } table)
         {
             problem = Problem.Create(ProblemKinds.IdentityUnavailable) with { RetryAfter = TimeSpan.FromSeconds(1) };
@@ -66,11 +67,15 @@ internal sealed class OwnerPolicies(
         if (tenant.Standing == KeyStatus.Absent)
         {
             if (RemoveTenantPrefix(ref target) is not { } name)
-                return FindServer(table.FindTenant(options.Value.Tenant), out problem);
+            {
+                return site.Id is { } id
+                    ? FindSite(table.FindTenant(id), out problem)
+                    : FindServer(table.FindTenant(options.Value.Tenant), out problem);
+            }
             tenant = table.FindTenant(name);
         }
         problem = ToProblem(tenant.Standing);
-        return problem is null ? (tenant.Caller, false) : null;
+        return problem is null ? (tenant.Caller, UrlModel.Tenant) : null;
     }
 
     private static Problem? ToProblem(KeyStatus status) => status switch
@@ -94,19 +99,28 @@ internal sealed class OwnerPolicies(
     private Caller CreateUnlimitedCaller(string? tenant) =>
         new(tenant ?? options.Value.Tenant, null, KeyScopes.Convert, null, null);
 
+    // An unknown site is an error, because its URLs would otherwise be served without its limits and usage records.
+    private static (Caller Caller, UrlModel Model)? FindSite(KeyLookupResult tenant, out Problem? problem)
+    {
+        problem = tenant.Standing is KeyStatus.Absent or KeyStatus.Void
+            ? ImageUrlProblems.ForUnknownSite()
+            : ToProblem(tenant.Standing);
+        return problem is null ? (tenant.Caller, UrlModel.Site) : null;
+    }
+
     // If the management service knows the server's tenant, that tenant's state, plan and signing pairs also apply.
-    private (Caller Caller, bool IsServer)? FindServer(KeyLookupResult tenant, out Problem? problem)
+    private (Caller Caller, UrlModel Model)? FindServer(KeyLookupResult tenant, out Problem? problem)
     {
         problem = tenant.Standing == KeyStatus.Absent ? null : ToProblem(tenant.Standing);
         if (problem is not null) return null;
-        return (tenant.Standing == KeyStatus.Live ? tenant.Caller : CreateUnlimitedCaller(null), true);
+        return tenant.Standing == KeyStatus.Live
+            ? (tenant.Caller, UrlModel.Only)
+            : (CreateUnlimitedCaller(null), UrlModel.Server);
     }
 
-    private OwnerPolicy ForServer(Caller caller, MountedDialect dialect)
+    private OwnerPolicy ForServer(Caller caller, MountedDialect dialect, UrlModel model)
     {
-        var signing = caller.Extras is { SigningPairs: { Count: > 0 } pairs }
-            ? _serverSigning with { Pairs = [.. _serverSigning.Pairs, .. pairs] }
-            : _serverSigning;
+        var signing = model == UrlModel.Site ? GetSiteRules(caller).Signing : GetServerSigning(caller);
 
         // The imgproxy command is unsigned by default, but settings such as ONLY_PRESETS restrict only its own dialect.
         if (withoutApi is not null && dialect.Dialect != UrlDialects.Default)
@@ -114,8 +128,12 @@ internal sealed class OwnerPolicies(
         return new(
             caller, dialect.Mount.Apply(signing), dialect.Rules, SourcePolicy.Server.Restrict(dialect.Sources),
             PlanErrors.GetEffectiveLimits(limits, caller.Limits), options.Value.FallbackSource)
-        { Mount = dialect.Mount };
+        { Mount = dialect.Mount, Model = model };
     }
+
+    private SigningPolicy GetServerSigning(Caller caller) => caller.Extras is { SigningPairs: { Count: > 0 } pairs }
+        ? _serverSigning with { Pairs = [.. _serverSigning.Pairs, .. pairs] }
+        : _serverSigning;
 
     private OwnerPolicy ForTenant(Caller caller, MountedDialect dialect)
     {
@@ -128,11 +146,21 @@ internal sealed class OwnerPolicies(
             caller, dialect.Mount.Apply(signing), dialect.Rules,
             SourcePolicy.ForTenant(extras.Sources, extras.Originals).Restrict(dialect.Sources),
             PlanErrors.GetEffectiveLimits(limits, caller.Limits), extras.Pictures?.Fallback)
-        { Mount = dialect.Mount };
+        { Mount = dialect.Mount, Model = UrlModel.Tenant };
     }
 
+    private IReadOnlyList<MountedDialect> GetDialects(Caller caller, UrlModel model) => model switch
+    {
+        UrlModel.Tenant => GetTenantDialects(caller),
+        UrlModel.Site => GetSiteRules(caller).Dialects,
+        _ => server.All,
+    };
+
+    private SiteRules GetSiteRules(Caller tenant) =>
+        _siteRules.GetOrAdd(tenant.Extras ?? NoExtras, extras => SiteRules.Create(_serverSigning, server, extras));
+
     // Tenants without presets and dialects share one entry.
-    private MountedDialect[] GetDialects(Caller tenant) => _tenantDialects.GetOrAdd(
+    private MountedDialect[] GetTenantDialects(Caller tenant) => _tenantDialects.GetOrAdd(
         tenant.Extras is { Presets.Count: > 0 } or { Dialects: not null } ? tenant.Extras : NoExtras,
         static (extras, inherited) =>
         [

@@ -22,6 +22,9 @@ internal sealed record OwnerPolicy(
     /// <summary>The dialect of the request's URL.</summary>
     public DialectMount Mount { get; init; } = DialectMount.Default;
 
+    /// <summary>The model that errors refer to.</summary>
+    public UrlModel Model { get; init; }
+
     public SourceRequest CreateSourceRequest(string source) => new(Caller.Tenant, source, Sources);
 
     /// <summary>Returns whether the mount has no list of sources, and a URL names one outside its base URL.</summary>
@@ -31,11 +34,12 @@ internal sealed record OwnerPolicy(
 
     /// <summary>Returns an error in the format of the dialect, or null if the dialect uses problem details.</summary>
     public TextProblem? Format(Problem problem) =>
-        Mount.Dialect.FormatError(ImageUrlProblems.ToFailure(problem)) is { } error
+        Mount.Dialect.FormatError(ImageUrlProblems.ToFailure(ImageUrlProblems.AddHint(problem, Model))) is { } error
             ? new(problem.Location is null ? error.Status : problem.Kind.Status, error.Text, error.Headers)
             : null;
 
-    public Problem Reword(Problem problem) => ImageUrlProblems.AddImgproxyText(problem);
+    public Problem Reword(Problem problem) =>
+        ImageUrlProblems.AddImgproxyText(ImageUrlProblems.AddHint(problem, Model));
 
     private bool LeavesBaseUrl(string? source) => MountBoundary.LeavesBaseUrl(Mount, Signing, source);
 }

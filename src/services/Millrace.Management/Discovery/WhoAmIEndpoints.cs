@@ -9,7 +9,8 @@ using Millrace.Management.Tenants;
 namespace Millrace.Management.Discovery;
 
 /// <summary>The endpoints that return the caller's identity and the public URLs of the service.</summary>
-internal sealed class WhoAmIEndpoints(TenantRepository tenants, ExtrasRepository extras, PublicUrls urls)
+internal sealed class WhoAmIEndpoints(
+    TenantRepository tenants, ExtrasRepository extras, PublicUrls urls, SiteTenant site)
 {
     public void MapOperatorEndpoint(RouteTable routes) => new OperationMap(routes, "/admin/v1", WhoAmIJson.Default).Get(
         "/whoami", AccessPolicy.Operator(OperatorRole.Viewer), new("getOperatorIdentity", "Identify the operator")
@@ -43,7 +44,9 @@ internal sealed class WhoAmIEndpoints(TenantRepository tenants, ExtrasRepository
         var key = call.Caller.Key!;
         var identity = new KeyIdentity(
             call.Tenant, tenant.Value.Name, key.Id, key.Scopes.GetNames(), regions, settings.Value!.Hosts);
-        return ApiResponse.Json(identity with { PublicUrl = publicUrl }, WhoAmIJson.Default.KeyIdentity);
+        return ApiResponse.Json(
+            identity with { PublicUrl = publicUrl, Site = call.Tenant == site.Id ? true : null },
+            WhoAmIJson.Default.KeyIdentity);
     }
 }
 

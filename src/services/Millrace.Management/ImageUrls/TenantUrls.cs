@@ -22,11 +22,39 @@ public sealed record EdgeUrlSettings(ImageUrlRules Rules, int SignatureSize)
 
 /// <summary>Signs and explains one tenant's image URLs with the rules that an edge applies to them.</summary>
 /// <param name="publicUrl">The default base URL, or null if none is known.</param>
-internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrlSettings edge, string? publicUrl)
+/// <param name="isSite">Whether the server's own URLs also belong to the tenant.</param>
+internal sealed class TenantUrls(
+    TenantView tenant, TenantExtras extras, EdgeUrlSettings edge, string? publicUrl, bool isSite)
 {
     private readonly UrlOwner _owner = CreateOwner(extras, edge);
+    private readonly UrlOwner? _site = isSite && edge.Server is { } server ? CreateSite(extras, server) : null;
 
+    /// <summary>
+    /// Signs a URL. A URL that is built for the site has no prefix, unless only the form with the prefix would be
+    /// served, as when the settings mount no imgproxy dialect.
+    /// </summary>
     public SigningResult Sign(SignUrlRequest request)
+    {
+        if (_site is null) return SignForTenant(request);
+        var location = UrlSigner.Locate(request, _site, publicUrl, out var error);
+        if (location is not null && NamesTenant(location)) return SignForTenant(request);
+        var result = location is null ? new SigningResult.Invalid(error!) : UrlSigner.Sign(location, _site);
+        if (result is SigningResult.Done || request.Url is not null) return result;
+        return SignForTenant(request) as SigningResult.Done ?? result;
+    }
+
+    public ExplainedUrl Explain(string url, TimeProvider time)
+    {
+        var location = UrlLocation.Split(url, _owner.PathPrefix, publicUrl);
+        if (_site is not null && !NamesTenant(location))
+            return UrlExplanation.Explain(location, _site, time, Describe("site", FindInactive()));
+        if (IsServers(location)) return ExplainServerUrl(location, time);
+        var mismatch = FindMismatch(location);
+        var owner = mismatch is null ? _owner : _owner with { Model = UrlModel.Only };
+        return UrlExplanation.Explain(location, owner, time, Describe("tenant", mismatch));
+    }
+
+    private SigningResult SignForTenant(SignUrlRequest request)
     {
         if (UrlSigner.Locate(request, _owner, publicUrl, out var error) is not { } location)
             return new SigningResult.Invalid(error!);
@@ -35,19 +63,17 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
         return UrlSigner.Sign(location with { Tenant = IsOnOwnHost(location) ? null : tenant.Id }, _owner);
     }
 
-    public ExplainedUrl Explain(string url, TimeProvider time)
-    {
-        var location = UrlLocation.Split(url, _owner.PathPrefix, publicUrl);
-        if (IsServers(location)) return ExplainServerUrl(location, time);
-        var owner = FindMismatch(location) is { } reason
-            ? new UrlPart("tenant", "rejected: " + reason, Rejected: true)
-            : new UrlPart("tenant", tenant.Name);
-        return UrlExplanation.Explain(location, _owner, time, owner);
-    }
+    private UrlPart Describe(string part, string? rejection) =>
+        rejection is null ? new(part, tenant.Name) : new(part, "rejected: " + rejection, Rejected: true);
+
+    private string? FindInactive() =>
+        tenant.State == TenantState.Active ? null : $"the tenant is {TenantForm.FormatState(tenant.State)}";
+
+    private bool NamesTenant(UrlLocation location) => location.Tenant is not null || IsOnOwnHost(location);
 
     // Only a signature that the server accepts distinguishes its URLs from those that lack the tenant's prefix.
-    private bool IsServers(UrlLocation location) => location.Tenant is null && !IsOnOwnHost(location)
-        && edge.Server is { } server && UrlExplanation.IsAuthorized(location, server);
+    private bool IsServers(UrlLocation location) =>
+        !NamesTenant(location) && edge.Server is { } server && UrlExplanation.IsAuthorized(location, server);
 
     // The server's base URL, replacements and encrypted sources are not the tenant's to see.
     private ExplainedUrl ExplainServerUrl(UrlLocation location, TimeProvider time)
@@ -64,7 +90,7 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
     // Returns the reason that an edge would not serve the URL as this tenant's, or null.
     private string? FindMismatch(UrlLocation location)
     {
-        if (tenant.State != TenantState.Active) return $"the tenant is {TenantForm.FormatState(tenant.State)}";
+        if (FindInactive() is { } state) return state;
         if (IsOnOwnHost(location))
             return location.Tenant is null ? null : "a URL on the tenant's own host name must not have a /t/ prefix";
         if (location.Tenant is not { } named)
@@ -93,7 +119,22 @@ internal sealed class TenantUrls(TenantView tenant, TenantExtras extras, EdgeUrl
         };
         var dialects = DialectMount.CreateAll(extras.Dialects ?? []).Select(mount => new OwnerDialect(
             mount, mount.Apply(rules), source => AllowsSource(extras, source) && IsInside(mount, signing, source)));
-        return new(edge.Rules.PathPrefix, signing, [.. dialects]);
+        return new(edge.Rules.PathPrefix, signing, [.. dialects]) { Model = UrlModel.Tenant };
+    }
+
+    private static UrlOwner CreateSite(TenantExtras extras, UrlOwner server)
+    {
+        var signing = server.Signing with
+        {
+            Pairs = [.. extras.SigningPairs.Reverse(), .. server.Signing.Pairs],
+            IsProtected = extras.Pictures?.AllowsUnsigned == true ? null : OriginalPath.IsSource,
+        };
+        var dialects = server.Dialects.Select(dialect => dialect with
+        {
+            Rules = dialect.Rules.AddPresets(extras.Presets),
+            AllowsSource = source => dialect.AllowsSource(source) && dialect.ServerAllowsSource(source),
+        });
+        return server with { Signing = signing, Dialects = [.. dialects], Model = UrlModel.Site };
     }
 
     private static bool IsInside(DialectMount mount, SigningPolicy signing, string source) =>

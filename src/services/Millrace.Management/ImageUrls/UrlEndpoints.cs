@@ -1,3 +1,4 @@
+using Millrace.Core.Identity;
 using Millrace.Management.Discovery;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -9,7 +10,8 @@ namespace Millrace.Management.ImageUrls;
 /// <summary>The endpoints that sign and explain a tenant's image URLs.</summary>
 /// <param name="edge">Read on first use, so that an invalid edge setting does not prevent startup.</param>
 internal sealed class UrlEndpoints(
-    TenantRepository tenants, ExtrasRepository extras, PublicUrls urls, Lazy<EdgeUrlSettings> edge, TimeProvider time)
+    TenantRepository tenants, ExtrasRepository extras, PublicUrls urls, Lazy<EdgeUrlSettings> edge, SiteTenant site,
+    TimeProvider time)
 {
     public void Map(RouteTable routes, TenantRoute at)
     {
@@ -38,7 +40,7 @@ internal sealed class UrlEndpoints(
         var settings = await extras.FindAsync(call.Tenant, call.RequestAborted);
         if ((tenant.Error ?? settings.Error) is { } error) return ManagementErrors.ToProblem(error);
         var (publicUrl, _) = await urls.FindAsync(call.Http, tenant.Value!.Regions);
-        return respond(new(tenant.Value, settings.Value!, edge.Value, publicUrl));
+        return respond(new(tenant.Value, settings.Value!, edge.Value, publicUrl, isSite: call.Tenant == site.Id));
     }
 
     private static ApiResponse ToResponse(SigningResult result) => result switch

@@ -56,8 +56,9 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
             return user with { Operator = new(admin.Name, role, admin.DisplayName), PublicUrl = admin.PublicUrl };
         }
         var own = await api.GetAsync<KeyIdentity>("v1/account/whoami", cancellationToken);
+        var tenant = new TenantUser(own.Tenant, own.Name, own.Key, own.Scopes, IsSite: own.Site == true);
         return own.Scopes.Contains("account")
-            ? user with { Tenant = new(own.Tenant, own.Name, own.Key, own.Scopes), PublicUrl = own.PublicUrl }
+            ? user with { Tenant = tenant, PublicUrl = own.PublicUrl }
             : throw new ApiException(403, "scope-missing", "The console requires a key with the 'account' scope.");
     }
 

@@ -29,7 +29,9 @@ internal sealed record ConsoleUser(
 }
 
 /// <summary>The tenant and the API key of a session.</summary>
-public sealed record TenantUser(string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes);
+/// <param name="IsSite">Whether the server's own URLs belong to the tenant.</param>
+public sealed record TenantUser(
+    string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes, bool IsSite = false);
 
 /// <summary>The operator of a session.</summary>
 public sealed record OperatorUser(string Name, OperatorRole Role, string? DisplayName = null);

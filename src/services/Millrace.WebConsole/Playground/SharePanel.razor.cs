@@ -44,10 +44,14 @@ public sealed partial class SharePanel
     private string GetText(PhotoLinks links) => _tab switch
     {
         "srcset" => links.Element,
-        "C#" => Code.CSharp(links.Source, links.Written.Options, links.Url.IsSigned),
-        "TypeScript" => Code.TypeScript(links.Source, links.Written.Options, links.Url.IsSigned),
+        "C#" => GetCode(links.Url.Path).CSharp(links.Source, links.Written.Options, links.Url.IsSigned),
+        "TypeScript" => GetCode(links.Url.Path).TypeScript(links.Source, links.Written.Options, links.Url.IsSigned),
         _ => links.Url.Url,
     };
+
+    // The URLs of the server's site have no prefix, so their code must not add one.
+    private Snippets GetCode(string path) =>
+        path.Contains($"/t/{Code.Tenant}/", StringComparison.Ordinal) ? Code : Code with { Tenant = null };
 
     private async Task<PhotoLinks> LoadAsync(CancellationToken token)
     {

@@ -47,7 +47,7 @@ internal sealed class JobRequestReader(
         if (problem is not null) return (null, new(null, permit.GetEffectiveError(problem)));
         request = JobRequestParser.Read(text, head.GetPresets(context), out problem);
         problem ??= Check(context, request!.Webhook, request.Keep);
-        if (problem is not null) return (null, new(null, problem));
+        if (problem is not null) return (null, new(null, head.AddPresetHint(context, problem)));
         RequestLogData.From(context).Source = request!.Source;
         var image = await sources.ReadAsync(GetCaller(context), request, permit, deadline, context.RequestAborted);
         return (WithRetention(context, request), image);

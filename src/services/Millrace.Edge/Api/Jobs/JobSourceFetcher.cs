@@ -26,6 +26,16 @@ internal sealed class JobSourceFetcher(
     /// <summary>The total timeout of a fetch.</summary>
     public TimeSpan Timeout => options.Value.FetchTimeout;
 
+    /// <summary>The sentence that explains a rejected directory or bucket, with a leading space, or nothing.</summary>
+    public string DirectoryHint => tenants is null
+        ? ""
+        : " Jobs and copies can read only the directories that 'millrace originals directories add' has allowed.";
+
+    private string HostHint => tenants is null
+        ? " Add it to Edge:Jobs:UrlSources."
+        : " Pictures:Sources:Allowed does not apply to jobs and copies. Add the source in the console, or with "
+            + "'millrace sources add'.";
+
     /// <summary>
     /// Returns an error if a URL is not allowed. Only the URL text is checked, and the host is not resolved.
     /// </summary>
@@ -33,7 +43,8 @@ internal sealed class JobSourceFetcher(
     {
         var verdict = OutboundUrl.Check(text, fetcher.Rules);
         if (verdict.Refusal is { } refusal) return NotAllowed(refusal.GetMessage());
-        return IsAllowed(tenant, verdict.Url!) ? null : NotAllowed(OutboundUrlError.HostNotListed.GetMessage());
+        if (IsAllowed(tenant, verdict.Url!)) return null;
+        return NotAllowed(OutboundUrlError.HostNotListed.GetMessage() + HostHint);
     }
 
     /// <summary>Returns whether a source is in one of the operator's stores, where the tenant may read it.</summary>

@@ -118,7 +118,8 @@ internal sealed class JobSourceReader(
         if (!IsUrl(source))
         {
             return JobRequest.InvalidField(
-                "source", "the source is unsupported or not in an allowed directory", DescribeAllowedSources(tenant));
+                "source", "the source is unsupported or not in an allowed directory." + fetching.DirectoryHint,
+                DescribeAllowedSources(tenant));
         }
         return fetching.Check(tenant, source);
     }
@@ -162,7 +163,8 @@ internal sealed class JobSourceReader(
         var prefix = $"{BucketScheme}{bucket}/{JobKeys.GetSourcesPrefix(tenant)}";
         if (bucket.Length == 0 || !source.StartsWith(prefix, StringComparison.Ordinal))
         {
-            return Problem.Create(ProblemKinds.SourceRefused, $"The source must be {allowed}.") with
+            var reason = $"The source must be {allowed}.{fetching.DirectoryHint}";
+            return Problem.Create(ProblemKinds.SourceRefused, reason) with
             {
                 Parameter = "source",
                 Allowed = allowed,

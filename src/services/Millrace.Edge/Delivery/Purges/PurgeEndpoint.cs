@@ -50,8 +50,8 @@ internal sealed partial class PurgeEndpoint(
         string? Text(string wanted) => query[wanted].ToString() is { Length: > 0 } text ? text : null;
     }
 
-    // In open mode, every valid name is a tenant.
-    private bool IsUnknown(string tenant) => tenant != options.Value.Tenant
+    // In open mode, every valid name is a tenant. With a site, no URL belongs to the server's own tenant.
+    private bool IsUnknown(string tenant) => (tenant != options.Value.Tenant || options.Value.Site.Length > 0)
         && (!IdentityNames.IsValid(tenant) || identities?.UsableTable?.FindTenant(tenant).Standing == KeyStatus.Absent);
 
     private static Task RejectAsync(HttpContext context, int status, string reason)

@@ -48,8 +48,9 @@ internal sealed partial class OriginalResolver(
         ProblemKinds.SourceNotFound,
         identities is not null && caller.Limits is null
             ? "The original was not found. The URL names no tenant, so it cannot use originals that were stored with "
-                + "an API key. Sign it for their tenant, for example with 'millrace url sign --tenant NAME'."
-            : "The URL's tenant has no original at this path. Check the tenant and the path, which is case-sensitive.");
+                + "an API key. Set Pictures:Site to their tenant, or sign the URL with 'millrace url sign --tenant "
+                + "NAME'."
+            : "The URL's account has no original at this path. Check the path, which is case-sensitive.");
 
     [LoggerMessage(3160, LogLevel.Warning, "Cannot read the originals of tenant {Tenant}: {Reason}")]
     private partial void LogUnreadable(string tenant, string reason);
