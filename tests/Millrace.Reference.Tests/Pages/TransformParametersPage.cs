@@ -14,7 +14,7 @@ internal static class TransformParametersPage
         millrace convert photo.jpg small.webp --width 300
         ```
 
-        Transform parameters describe a conversion for [uploads](../guides/uploads.md),
+        Transform parameters describe a conversion for [uploads](../guides/convert-a-file.md),
         [jobs](../guides/jobs-and-webhooks.md) and [`millrace convert`](cli.md#millrace-convert). The order of the
         parameters does not matter. An unknown parameter, a repeated parameter or an invalid value returns 400
         `bad-parameter`. In a query string, write `%` as `%25`.

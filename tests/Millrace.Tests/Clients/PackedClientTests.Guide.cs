@@ -55,7 +55,7 @@ public sealed partial class PackedClientTests
         variables["Edge__Serving__DrainDelay"] = "00:00:00";
         // ASP.NET Core would otherwise write its keys to the home directory.
         variables["LOCALAPPDATA"] = directory;
-        var guide = File.ReadAllText(Path.Combine(TestFiles.Root, "docs", "guides", "upload-and-serve.md"));
+        var guide = File.ReadAllText(Path.Combine(TestFiles.Root, "tests/Millrace.Tests/Clients/shop-scenario.md"));
         var script = string.Concat(CodeBlock().Matches(guide).Select(ToCommands));
         // Kernels drop root privileges, which is impossible in a user namespace where root is the only user.
         string[] userOptions = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];

@@ -14,6 +14,8 @@ namespace Millrace.Tests.Manual;
 [SupportedOSPlatform("linux")]
 public sealed partial class CommandsTests
 {
+    private const string ShellLanguages = "sh|bash|shell";
+
     // The blocks that a test cannot run, by their first characters, with the reason.
     private static readonly Dictionary<string, string> Skipped = new()
     {
@@ -21,6 +23,24 @@ public sealed partial class CommandsTests
         ["sudo systemctl enable --now millrace"] = "The block needs the installed package and systemd.",
         ["sudo millrace restore "] = "The block needs the installed package and systemd.",
         ["docker compose "] = "The block needs Docker.",
+    };
+
+    // The guides whose first command needs more than a local server, or that have no command.
+    private static readonly string[] GuidesWithoutLocalSample =
+        ["cdn", "faces", "frameworks", "hdr", "migrating", "migrating-from-nextjs", "svg", "video"];
+
+    private static readonly string[] OtherSamplePages =
+    [
+        "docs/faq.md", "docs/operate/many-tenants.md", "docs/operate/operator-console.md",
+        "docs/operate/originals-bucket.md",
+    ];
+
+    // The width of each image that Getting started and the first samples create.
+    private static readonly Dictionary<string, uint> FirstImages = new()
+    {
+        ["card.jpg"] = 300, ["shown"] = 400, ["card.webp"] = 300, ["signed.jpg"] = 300, ["local.jpg"] = 300,
+        ["thumb.jpg"] = 300, ["red.webp"] = 300, ["small.webp"] = 300, ["photo-640.webp"] = 640, ["out.jpg"] = 640,
+        ["automatic.avif"] = 300, ["thumbnail.jpg"] = 300,
     };
 
     // A server keeps running in the background until the page starts the next server.
@@ -35,6 +55,10 @@ public sealed partial class CommandsTests
           until curl -s http://127.0.0.1:8080/health/ready >/dev/null; do kill -0 $server; sleep 0.1; done
         }
         stop() { [ -z "$server" ] || { kill -9 $server; wait $server || true; }; server=; }
+        configure() {
+          jq -s '.[0] * .[1]' data/millrace.json - >merged.json && mv merged.json data/millrace.json
+          server millrace serve --data data
+        }
         trap stop EXIT
 
         """;
@@ -47,8 +71,6 @@ public sealed partial class CommandsTests
 
     [Theory]
     [InlineData("README.md", "link0 link1")]
-    [InlineData("docs/guides/examples.md",
-        "out.webp square marked.jpg thumbnails/photo.webp made/photo.small.webp photo-640.webp")]
     [InlineData("docs/install.md", "small.webp")]
     public async Task Commands_OnPage_SucceedAndCreateFiles(string page, string expectedFiles)
     {
@@ -60,7 +82,7 @@ public sealed partial class CommandsTests
     }
 
     [Fact]
-    public async Task GettingStarted_FromAFolderOfPhotos_GivesAPageThatWorksInProduction()
+    public async Task GettingStarted_FromAFolderOfPhotos_GivesAWorkingPageAndAServerForEveryGuide()
     {
         using var folder = new TemporaryDirectory();
 
@@ -69,13 +91,20 @@ public sealed partial class CommandsTests
             # The reader pastes the key that the server prints.
             exec < <(until grep -o "mr_[^']*" output.log; do kill -0 $$; sleep 0.1; done)
             {ReadCommands("docs/getting-started.md")}
+            # The reader copies the pair that step 3 prints.
+            export SIGNING_KEY=$(grep -oP '^key\s+\K\w+' output.log) SIGNING_SALT=$(grep -oP '^salt\s+\K\w+' output.log)
+            {ReadFirstSamples()}
             millrace restore backup --data production
             server millrace serve --data production
             curl -H 'Accept: image/webp' "$(grep -oP 'srcset="\K\S+' index.html)" -o shown
             """);
 
-        var (card, shown) = (new MagickImageInfo(folder["card.jpg"]), new MagickImageInfo(folder["shown"]));
-        Assert.Equal((300u, 200u, 400u, MagickFormat.WebP), (card.Width, card.Height, shown.Width, shown.Format));
+        var images = FirstImages.Keys.ToDictionary(name => name, name => new MagickImageInfo(folder[name]));
+        Assert.Equal(FirstImages, images.ToDictionary(image => image.Key, image => image.Value.Width));
+        Assert.Equal(
+            (200u, MagickFormat.WebP, MagickFormat.Avif),
+            (images["card.jpg"].Height, images["shown"].Format, images["automatic.avif"].Format));
+        Assert.Contains("blurhash", File.ReadAllText(folder["placeholder.json"]), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,11 +113,10 @@ public sealed partial class CommandsTests
     {
         using var folder = new TemporaryDirectory();
         var samples = Directory.CreateDirectory(folder["samples"]);
-        var guides = Directory.GetFiles(Path.Combine(TestFiles.Root, "docs", "guides"), "*.md");
-        foreach (var page in guides.Append("docs/faq.md"))
+        foreach (var page in GetGuides().Concat(OtherSamplePages))
         {
             var name = Path.GetFileNameWithoutExtension(page);
-            Save(name, "sh", Blocks(page, "sh|bash|shell").Select(RunServersInBackground));
+            Save(name, "sh", Blocks(page, ShellLanguages).Select(RunServersInBackground));
             Save(name, "json", Blocks(page, "json").Where(block => SettingsStart().IsMatch(block)));
         }
         Save("plan", "json", Blocks("docs/operate/billing.md", "json")
@@ -128,6 +156,25 @@ public sealed partial class CommandsTests
         var links = Read(page).Split('<', '>').Where(part => StartsWith(part, "http://127.0.0.1:8080/"))
             .Select((url, index) => $"curl -sSL -o link{index} '{url}'");
         return string.Join('\n', blocks.Select(RunServersInBackground).Concat(links));
+    }
+
+    private static IEnumerable<string> GetGuides() =>
+        Directory.GetFiles(Path.Combine(TestFiles.Root, "docs", "guides"), "*.md").Order(StringComparer.Ordinal);
+
+    // The samples that start another server come last, because the others need that of Getting started.
+    private static string ReadFirstSamples() => string.Join('\n', GetGuides()
+        .ExceptBy(GuidesWithoutLocalSample, Path.GetFileNameWithoutExtension).Select(ReadFirstSample)
+        .OrderBy(script => script.Contains(" serve ", StringComparison.Ordinal)));
+
+    // Returns a guide's first commands, after the settings that directly precede them.
+    private static string ReadFirstSample(string page)
+    {
+        var commands = Blocks(page, ShellLanguages).FirstOrDefault();
+        Assert.True(commands is not null, $"{page} has no commands. List it in {nameof(GuidesWithoutLocalSample)}.");
+        var settings = Blocks(page, "json")
+            .Where(block => Read(page).Contains($"{block}\n```\n\n```sh\n{commands}", StringComparison.Ordinal))
+            .Select(block => $"configure <<'END'\n{block}\nEND\n");
+        return $"echo '== {page}'\n{string.Concat(settings)}{RunServersInBackground(commands)}";
     }
 
     private static bool StartsWith(string block, string prefix) => block.StartsWith(prefix, StringComparison.Ordinal);

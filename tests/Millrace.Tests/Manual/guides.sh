@@ -12,30 +12,31 @@ run() {
   for sample in $samples; do echo "== $sample"; . "$sample"; rm "$sample"; done
 }
 
-# Other tests run these pages.
-skip cdn; skip examples; skip upload-and-serve
+# Other tests run this page.
+skip cdn
 # These blocks need apt or a region.
-skip formats apt-get; skip video apt-get; skip caching --management
+skip formats apt-get; skip video apt-get; skip many-tenants --management
 
-# With API keys. The page about signing starts the server.
-run signing millrace.json; run signing ' serve '
+# The server of Getting started, with the presets of their guide.
+mkdir data
+jq '.Pictures.Site = "first"' samples/presets-and-watermarks.00.json >data/millrace.json
+server millrace serve --data data --images photos
 run faq
-millrace tenants create --name Acme --plan standard --data data
-millrace keys create Acme --name web --scopes convert,jobs,account --data data --json | jq -r .key >api.key
-KEY=$(cat api.key)
-export KEY API_KEY=$KEY ACCOUNT_URL=http://127.0.0.1:8080
-mkdir photos/acme && cp photo.jpg photos/acme/
-for page in sources presets-and-watermarks signing responsive-images uploads budgets caching; do run $page; done
-run originals --key-file; run originals Authorization
-run jobs-and-webhooks Acme; run dialects Acme
-for sample in samples/plan.*.json; do millrace plans put sample "$sample" --data data; rm "$sample"; done
+millrace keys create first --name web --scopes convert,jobs,account --data data --json | jq -r .key >api.key
+millrace signing-pairs create first --data data --json >pair.json
+API_KEY=$(cat api.key) SIGNING_KEY=$(jq -r .key pair.json) SIGNING_SALT=$(jq -r .salt pair.json)
+export API_KEY SIGNING_KEY SIGNING_SALT
+millrace originals import photos --key-file api.key
+for page in image-urls signing sources presets-and-watermarks responsive-images formats convert-a-file \
+  jobs-and-webhooks budgets caching originals trash; do run $page; done
 
-# Without keys.
-stop; rm -r data
-server millrace serve --data data --open --images photos
-run image-urls; run jobs-and-webhooks; run originals
-curl -X DELETE http://127.0.0.1:8080/v1/originals/shoes/red.jpg
-run trash
+# A second tenant.
+millrace tenants create --name Acme --plan standard --data data
+ACME_KEY=$(millrace keys create Acme --name web --scopes account --data data --json | jq -r .key)
+export ACME_KEY
+mkdir photos/acme && cp photo.jpg photos/acme/
+run many-tenants
+for sample in samples/plan.*.json; do millrace plans put sample "$sample" --data data; rm "$sample"; done
 
 # These pages start their own servers.
 cp -r photos public

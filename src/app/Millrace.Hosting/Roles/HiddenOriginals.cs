@@ -69,7 +69,7 @@ internal sealed class HiddenOriginals : IDisposable
         return count == 0
             ? null
             : $"At least {count} originals are not served, because they were stored before the bucket was configured. "
-                + "Move them with 'millrace originals migrate'. See docs/guides/originals.md.";
+                + "Move them with 'millrace originals migrate'. See docs/operate/originals-bucket.md.";
     }
 
     public void Dispose() => _files?.Dispose();
