@@ -49,8 +49,8 @@ internal static class SettingsPage
             [`Storage:Files`](#storagefiles) and [`Storage:S3`](#storages3).
             """,
         ["Storage:Originals"] = """
-            `Storage:Originals:S3` configures a bucket of [originals](../operate/originals-bucket.md) that regions share.
-            It has the same settings as [`Storage:S3`](#storages3).
+            `Storage:Originals:S3` configures a bucket of [originals](../operate/originals-bucket.md) that regions
+            share. It has the same settings as [`Storage:S3`](#storages3).
             """,
         ["Webhooks"] = """
             These settings define the endpoints of a server that runs without the management service. See

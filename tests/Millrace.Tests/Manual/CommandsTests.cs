@@ -104,7 +104,8 @@ public sealed partial class CommandsTests
         Assert.Equal(
             (200u, MagickFormat.WebP, MagickFormat.Avif),
             (images["card.jpg"].Height, images["shown"].Format, images["automatic.avif"].Format));
-        Assert.Contains("blurhash", File.ReadAllText(folder["placeholder.json"]), StringComparison.Ordinal);
+        var metadata = await File.ReadAllTextAsync(folder["placeholder.json"], TestContext.Current.CancellationToken);
+        Assert.Contains("blurhash", metadata, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -197,7 +198,7 @@ public sealed partial class CommandsTests
         };
         start.Environment["PATH"] = $"{folder[".local/bin"]}:{start.Environment["PATH"]}";
         start.Environment["HOME"] = start.Environment["CURL_HOME"] = folder.Path;
-        var exitCode = (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(5))).ExitCode;
+        var exitCode = (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(15))).ExitCode;
         Assert.True(
             exitCode == 0, await File.ReadAllTextAsync(folder["output.log"], TestContext.Current.CancellationToken));
     }

@@ -104,7 +104,8 @@ internal sealed class SiteServer : IAsyncDisposable
     /// <summary>Runs <c>millrace url</c>, and returns its exit code and all of its output.</summary>
     public async Task<(int Code, string Text)> RunUrlCommandAsync(string command, string url)
     {
-        var (code, output, errors) = await MillraceProcess.RunAsync(["url", command, url, "--data", _service.Data.Path]);
+        var (code, output, errors) =
+            await MillraceProcess.RunAsync(["url", command, url, "--data", _service.Data.Path]);
         return (code, (Encoding.UTF8.GetString(output) + errors).Trim());
     }
 

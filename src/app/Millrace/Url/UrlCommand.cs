@@ -88,14 +88,12 @@ internal static class UrlCommand
         if (url.Contains('#', StringComparison.Ordinal))
             Console.Error.WriteLine("millrace: warning: the URL ends at '#'. In a file name, write %23 instead.");
         var location = UrlLocation.Split(url, UrlRules.Read(configuration).PathPrefix);
-        var site = configuration[UrlRules.SiteSetting] is { Length: > 0 } name ? name : null;
+        var site = GetSite(configuration);
         if (!UsesManagement(parsed, location, site)) return local(Configure(parsed, location, configuration));
         var tenant = GetNamedTenant(parsed, location);
         var status = tenant is not null ? ExitCode.Done : await ConnectAsync(parsed, async client =>
         {
-            if (HasHostName(location))
-                tenant = await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken);
-            tenant ??= site;
+            tenant = await FindOwnerAsync(client, location, site, cancellationToken);
             return ExitCode.Done;
         });
         if (tenant is not null)
@@ -107,6 +105,16 @@ internal static class UrlCommand
         }
         return local(Configure(parsed, location, configuration));
     });
+
+    private static string? GetSite(ConfigurationManager configuration) =>
+        configuration[UrlRules.SiteSetting] is { Length: > 0 } name ? name : null;
+
+    private static async Task<string?> FindOwnerAsync(
+        AdminClient client, UrlLocation location, string? site, CancellationToken cancellationToken)
+    {
+        if (!HasHostName(location)) return site;
+        return await TenantUrlClient.FindByHostAsync(client, location.Host, cancellationToken) ?? site;
+    }
 
     private static string? GetNamedTenant(ParseResult parsed, UrlLocation location) =>
         parsed.GetValue(Tenant) ?? (location.Tenant is { } segment ? Uri.UnescapeDataString(segment) : null);
@@ -195,7 +203,7 @@ internal static class UrlCommand
         // The key on the command line also replaces the dialect's own key.
         var mount = url.Mount.WithoutKey();
         var bypassesTenants = location.Tenant is null && NamesManagement(parsed)
-            && string.IsNullOrEmpty(configuration["Pictures:Tenant"] + configuration[UrlRules.SiteSetting]);
+            && configuration["Pictures:Tenant"] is null && GetSite(configuration) is null;
         var model = bypassesTenants ? UrlModel.Server : UrlModel.Only;
         return url with
         {

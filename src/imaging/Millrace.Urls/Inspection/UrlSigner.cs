@@ -26,14 +26,20 @@ public static class UrlSigner
     public static SigningResult Sign(UrlLocation location, UrlOwner owner)
     {
         if (owner.Find(location) is not { } context) return new SigningResult.Invalid(owner.DescribeMismatch());
-        var (signing, target) = (context.Signing, context.UnsignedTarget);
-        var pair = context.Dialect.HasSignatures && signing.Pairs.Count > 0 ? signing.Pairs[0] : null;
         if (Check(context) is { } error) return new SigningResult.Invalid(error + context.ExplainModel());
-        if (pair is null && context.Dialect.HasSignatures && !signing.AllowsUnsigned) return new SigningResult.NoKey();
-        if (pair is null && context.RequiresSignature(target))
+        var signing = context.Signing;
+        if (!context.Dialect.HasSignatures || signing.Pairs.Count == 0) return LeaveUnsigned(context);
+        var path = context.GetPath(context.Dialect.Sign(context.UnsignedTarget, signing));
+        return new SigningResult.Done(new(location.Origin + path, path, IsSigned: true) { Pair = signing.Pairs[0].Id });
+    }
+
+    private static SigningResult LeaveUnsigned(UrlContext context)
+    {
+        if (context.Dialect.HasSignatures && !context.Signing.AllowsUnsigned) return new SigningResult.NoKey();
+        if (context.RequiresSignature(context.UnsignedTarget))
             return new SigningResult.Invalid(UrlModelHints.SignatureRequired);
-        var path = context.GetPath(pair is null ? target : context.Dialect.Sign(target, signing));
-        return new SigningResult.Done(new(location.Origin + path, path, pair is not null) { Pair = pair?.Id });
+        var path = context.GetPath(context.UnsignedTarget);
+        return new SigningResult.Done(new(context.Location.Origin + path, path, IsSigned: false));
     }
 
     private static string? Check(UrlContext context) => context.ParseAsSigned() switch

@@ -111,11 +111,7 @@ public sealed class DialectMount
     public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
     {
         var result = Dialect.Parse(target, signing, rules);
-        if (ProtectedSourceCheck.NamesProtectedSource(result, signing)
-            && !ProtectedSourceCheck.IsSigned(Dialect, target, signing, rules))
-        {
-            return new SignatureRequired();
-        }
+        if (ProtectedSourceCheck.Rejects(result, Dialect, target, signing, rules)) return new SignatureRequired();
         if (CheckSources(result) is { } variant) return new InvalidUrl(variant);
         if (result is not ParsedImageUrl parsed) return result;
         if ((CheckSize(parsed) ?? CheckQuality(parsed)) is { } error) return new InvalidUrl(error);

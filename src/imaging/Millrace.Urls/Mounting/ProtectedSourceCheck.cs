@@ -5,12 +5,15 @@ namespace Millrace.Urls.Mounting;
 /// <summary>Enforces <see cref="SigningPolicy.IsProtected"/> for a URL that its dialect has accepted.</summary>
 internal static class ProtectedSourceCheck
 {
-    /// <summary>Returns whether a URL names a protected source as its image, fallback or watermark.</summary>
-    public static bool NamesProtectedSource(UrlParseResult result, SigningPolicy signing) =>
-        signing.IsProtected is { } isProtected && GetSources(result).OfType<string>().Any(isProtected);
+    /// <summary>Returns whether an unsigned URL names a protected source as its image, fallback or watermark.</summary>
+    public static bool Rejects(
+        UrlParseResult result, IUrlDialect dialect, string target, SigningPolicy signing, ImageUrlRules rules)
+    {
+        if (signing.IsProtected is not { } isProtected) return false;
+        return GetSources(result).OfType<string>().Any(isProtected) && !IsSigned(dialect, target, signing, rules);
+    }
 
-    /// <summary>Returns whether a pair has signed the URL, so that a visitor cannot have chosen its sources.</summary>
-    public static bool IsSigned(IUrlDialect dialect, string target, SigningPolicy signing, ImageUrlRules rules)
+    private static bool IsSigned(IUrlDialect dialect, string target, SigningPolicy signing, ImageUrlRules rules)
     {
         // A trusted signature fits every path, and a mount with its own key can serve whole files without a signature.
         var strict = signing with { AllowsUnsigned = false, Trusted = [], HasOwnKey = false };

@@ -67,11 +67,7 @@ internal sealed class OwnerPolicies(
         if (tenant.Standing == KeyStatus.Absent)
         {
             if (RemoveTenantPrefix(ref target) is not { } name)
-            {
-                return site.Id is { } id
-                    ? FindSite(table.FindTenant(id), out problem)
-                    : FindServer(table.FindTenant(options.Value.Tenant), out problem);
-            }
+                return site.Id is { } id ? FindSite(table.FindTenant(id), out problem) : FindServer(table, out problem);
             tenant = table.FindTenant(name);
         }
         problem = ToProblem(tenant.Standing);
@@ -109,8 +105,9 @@ internal sealed class OwnerPolicies(
     }
 
     // If the management service knows the server's tenant, that tenant's state, plan and signing pairs also apply.
-    private (Caller Caller, UrlModel Model)? FindServer(KeyLookupResult tenant, out Problem? problem)
+    private (Caller Caller, UrlModel Model)? FindServer(IdentityTable table, out Problem? problem)
     {
+        var tenant = table.FindTenant(options.Value.Tenant);
         problem = tenant.Standing == KeyStatus.Absent ? null : ToProblem(tenant.Standing);
         if (problem is not null) return null;
         return tenant.Standing == KeyStatus.Live
