@@ -38,9 +38,18 @@ public sealed partial class CommandsTests
     // The width of each image that Getting started and the first samples create.
     private static readonly Dictionary<string, uint> FirstImages = new()
     {
-        ["card.jpg"] = 300, ["shown"] = 400, ["card.webp"] = 300, ["signed.jpg"] = 300, ["local.jpg"] = 300,
-        ["thumb.jpg"] = 300, ["red.webp"] = 300, ["small.webp"] = 300, ["photo-640.webp"] = 640, ["out.jpg"] = 640,
-        ["automatic.avif"] = 300, ["thumbnail.jpg"] = 300,
+        ["card.jpg"] = 300,
+        ["shown"] = 400,
+        ["card.webp"] = 300,
+        ["signed.jpg"] = 300,
+        ["local.jpg"] = 300,
+        ["thumb.jpg"] = 300,
+        ["red.webp"] = 300,
+        ["small.webp"] = 300,
+        ["photo-640.webp"] = 640,
+        ["out.jpg"] = 640,
+        ["automatic.avif"] = 300,
+        ["thumbnail.jpg"] = 300,
     };
 
     // A server keeps running in the background until the page starts the next server.

@@ -193,7 +193,7 @@ public sealed class SiteTests
     // Waits until the report covers all requests so far.
     private static async Task<int> CountConversionsAsync(SiteServer server)
     {
-        var (now, count) = (DateTimeOffset.UtcNow, 0);
+        var (now, count) = (TimeProvider.System.GetUtcNow(), 0);
         await Wait.UntilAsync(
             async () =>
             {
