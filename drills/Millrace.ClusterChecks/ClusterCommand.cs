@@ -107,22 +107,7 @@ internal static class ClusterCommand
     private static async Task<int> RunUntilCanceledAsync(RegionOptions options, CancellationToken cancellationToken)
     {
         await using var region = await LocalRegion.StartAsync(options, cancellationToken);
-        var edge = region.Edges[0].Start.Address;
-        var management = region.Management!;
-        var tenant = await management.CreateTenantAsync("first", cancellationToken);
-        var (key, _) = await management.CreateKeyAsync(tenant, cancellationToken);
-        Console.Out.WriteLine($"management: {management.Addresses}; owner token: {management.Token}");
-        Console.Out.WriteLine($"try: curl -H 'Authorization: Bearer {key}' --data-binary @tests/corpus/p10-wine.jpg "
-            + $"'{edge}v1/images:convert?width=300&format=webp' -o out.webp");
-        Console.Out.WriteLine("Press Ctrl+C to stop the region.");
-        try
-        {
-            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
-        }
-        catch (OperationCanceledException)
-        {
-            Console.Out.WriteLine("stopping");
-        }
+        await LocalRegion.KeepAsync(region, cancellationToken);
         return 0;
     }
 

@@ -29,7 +29,8 @@ internal sealed class BillingRunner
     {
         (_folder, _month) = (folder, new DateTimeOffset(now.Year, now.Month, 1, 0, 0, 0, TimeSpan.Zero));
         Directory.CreateDirectory(folder);
-        var (place, password) = region.Management!.Connection;
+        var (place, password) =
+            region.Options.UsesSqlite ? (region.Options.SqlitePath, "") : region.Management!.Connection;
         (_program, _settings) = (region.Options.ProgramPath, Path.Combine(folder, "bill.json"));
         File.WriteAllText(_settings, Settings(region, storage, place).ToJsonString());
         _environment = new Dictionary<string, string>(region.Credentials) { ["PGPASSWORD"] = password };
@@ -79,7 +80,7 @@ internal sealed class BillingRunner
     private JsonObject Settings(RunningRegion region, JsonNode storage, string database) => new()
     {
         ["Storage"] = storage,
-        ["Ledger"] = region.Ledger!.Settings,
+        ["Ledger"] = region.Ledger?.Settings ?? [],
         ["Billing"] = new JsonObject { ["WorkFolder"] = Path.Combine(_folder, "billing") },
         ["Archive"] = new JsonObject
         {
@@ -90,7 +91,7 @@ internal sealed class BillingRunner
         {
             ["Store"] = new JsonObject
             {
-                ["Postgres"] = database,
+                [region.Options.UsesSqlite ? "File" : "Postgres"] = database,
                 ["SealFile"] = region.Options.SealPath,
             },
         },

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using Millrace.Engines;
 
 namespace Millrace.Harness.Hosts;
 
@@ -15,6 +15,9 @@ internal static class Leftovers
     /// </summary>
     public const string Mark = "MILLRACE_DRILL_RUN";
 
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>The marker value for this program's processes.</summary>
     public static string Own =>
         $"{Environment.ProcessId}.{ProcessTree.GetStartTicks(Environment.ProcessId)}.{Checkout}";
@@ -23,25 +26,35 @@ internal static class Leftovers
 
     /// <summary>Kills the processes that were started from this checkout by a harness that no longer exists.</summary>
     /// <returns>The number of processes killed.</returns>
-    public static int KillAll()
+    public static int KillAll() => Kill(FindMarked(IsLeftover));
+
+    /// <summary>
+    /// Kills a process's descendants and every process with the given mark, and waits until they have exited. The mark
+    /// finds daemons, such as the port mapper (epmd) that Erlang starts whenever none is listening.
+    /// </summary>
+    /// <exception cref="TimeoutException">Some processes are still running.</exception>
+    public static async Task KillStartedByAsync(int parent, string mark)
     {
-        var ended = 0;
+        var start = TimeProvider.System.GetTimestamp();
+        while (Kill(ProcessTree.SelfAndDescendants(parent).Skip(1).Union(FindMarked(found => found == mark))) > 0)
+        {
+            if (TimeProvider.System.GetElapsedTime(start) > ExitTimeout)
+                throw new TimeoutException($"Some processes with {Mark}={mark} did not exit after SIGKILL.");
+            await Task.Delay(PollInterval, TimeProvider.System);
+        }
+    }
+
+    // Lists all processes first, because a killed process no longer has children.
+    private static int Kill(IEnumerable<int> ids) =>
+        ids.Where(ProcessTree.IsRunning).ToList().Count(id => Signals.TrySend(id, Signals.Kill));
+
+    private static IEnumerable<int> FindMarked(Func<string, bool> matches)
+    {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var id)) continue;
-            if (ReadMark(folder) is not { } mark || !IsLeftover(mark)) continue;
-            try
-            {
-                using var process = Process.GetProcessById(id);
-                process.Kill();
-                ended++;
-            }
-            catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
-            {
-                // The process has already exited.
-            }
+            if (ReadMark(folder) is { } mark && matches(mark)) yield return id;
         }
-        return ended;
     }
 
     private static string? ReadMark(string folder)

@@ -6,6 +6,8 @@ namespace Millrace.Harness.Hosts;
 internal static class ProcessTree
 {
     private const int StateField = 3;
+    private const int FirstCpuTimeField = 14;
+    private const int CpuTimeFields = 4;
     private const int StartTimeField = 22;
     private const int ResidentPagesField = 24;
 
@@ -38,6 +40,10 @@ internal static class ProcessTree
 
     /// <summary>Returns the start time, which distinguishes processes with the same ID. Empty after exit.</summary>
     public static string GetStartTicks(int id) => ReadStat(id, StartTimeField);
+
+    /// <summary>Returns the CPU time of a process and of the children that it has reaped, in clock ticks.</summary>
+    public static long GetCpuTicks(int id) =>
+        Enumerable.Range(FirstCpuTimeField, CpuTimeFields).Sum(field => ParseNumber(ReadStat(id, field)));
 
     public static long GetResidentBytes(int id) =>
         ParseNumber(ReadStat(id, ResidentPagesField)) * Environment.SystemPageSize;

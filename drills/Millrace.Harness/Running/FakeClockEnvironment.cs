@@ -33,8 +33,9 @@ internal static class FakeClockEnvironment
         ["FAKETIME_FORCE_MONOTONIC_FIX"] = "0",
     };
 
-    private static string Library() =>
-        Directory.EnumerateDirectories("/usr/lib", "*-linux-gnu")
+    // ./dev demo region sets the variable if it has installed the library itself.
+    private static string Library() => Environment.GetEnvironmentVariable("MILLRACE_TEST_LIBFAKETIME")
+        ?? Directory.EnumerateDirectories("/usr/lib", "*-linux-gnu")
             .Select(folder => Path.Combine(folder, "faketime", "libfaketimeMT.so.1"))
             .FirstOrDefault(File.Exists) ?? throw new FileNotFoundException(Missing);
 }

@@ -8,26 +8,27 @@ using Millrace.Engines.Postgres;
 
 namespace Millrace.Harness.Running;
 
-/// <summary>Runs PostgreSQL and the management replicas, and performs operator actions on them.</summary>
+/// <summary>Runs the management replicas and their database, and performs operator actions on them.</summary>
 internal sealed partial class RegionManagement : IAsyncDisposable
 {
     private const string PasswordField = "Password=";
     private const string DatabaseName = "postgres";
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly PostgresServer _database;
+    private readonly PostgresServer? _database;
     private readonly EngineThread _thread;
     private readonly string _timeouts;
     private readonly List<RoleProcess> _replicas = [];
     private readonly HashSet<string> _plans = [];
     private readonly HttpClient _client = new() { Timeout = RequestTimeout };
 
-    private RegionManagement(PostgresServer database, EngineThread thread, string timeouts) =>
+    private RegionManagement(PostgresServer? database, EngineThread thread, string timeouts) =>
         (_database, _thread, _timeouts) = (database, thread, timeouts);
 
     public IReadOnlyList<RoleProcess> Replicas => _replicas;
 
-    public PostgresServer Database => _database;
+    /// <exception cref="InvalidOperationException">Management uses SQLite.</exception>
+    public PostgresServer Database => _database ?? throw new InvalidOperationException("Management uses SQLite.");
 
     /// <summary>The replicas' URLs, in the format of --management.</summary>
     public string Addresses => string.Join(',', _replicas.Select(replica => Text(replica.Start.Address)));
@@ -35,13 +36,13 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     /// <summary>The owner's token.</summary>
     public string Token { get; private set; } = "";
 
-    /// <summary>The database connection string, and the password separately.</summary>
+    /// <summary>The PostgreSQL connection string, and the password separately.</summary>
     public (string Place, string Password) Connection
     {
         get
         {
             // Pass the password in the environment, because every local user can read a command line.
-            var parts = _database.ConnectionString(DatabaseName).Split(';').ToLookup(IsPassword);
+            var parts = Database.ConnectionString(DatabaseName).Split(';').ToLookup(IsPassword);
             return (string.Join(';', parts[false]) + _timeouts, parts[true].Single()[PasswordField.Length..]);
         }
     }
@@ -52,10 +53,10 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     public static async Task<RegionManagement> StartAsync(
         RegionOptions options, EngineThread thread, Random random, CancellationToken cancellationToken)
     {
+        var database = options.UsesSqlite ? null : await PostgresServer.StartAsync(
+            Path.Combine(options.Folder, "postgres"), options.HostOf("postgres"), cancellationToken);
         var management = new RegionManagement(
-            await PostgresServer.StartAsync(
-                Path.Combine(options.Folder, "postgres"), options.HostOf("postgres"), cancellationToken),
-            thread, options.HasPackagedSettings ? "" : ";Timeout=3;Command Timeout=5");
+            database, thread, options.HasPackagedSettings ? "" : ";Timeout=3;Command Timeout=5");
         try
         {
             for (var i = 1; i <= options.Management; i++)
@@ -79,26 +80,26 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     /// <summary>Kills the database and then the replicas with SIGKILL.</summary>
     public async Task KillAsync()
     {
-        await _database.KillAsync();
+        await Database.KillAsync();
         foreach (var replica in _replicas) await replica.KillAsync();
     }
 
     /// <summary>Restarts the database and the replicas at their previous addresses.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
     {
-        await _database.StartAsync(cancellationToken);
+        await Database.StartAsync(cancellationToken);
         await StartReplicasAsync(cancellationToken);
     }
 
     /// <summary>Backs up the database with the documented procedure.</summary>
     public Task BackUpAsync(string path, CancellationToken cancellationToken) =>
-        _database.BackUpAsync(DatabaseName, path, cancellationToken);
+        Database.BackUpAsync(DatabaseName, path, cancellationToken);
 
     /// <summary>Stops the replicas gracefully and restores a backup.</summary>
     public async Task RestoreAsync(string path, CancellationToken cancellationToken)
     {
         foreach (var replica in _replicas) await replica.StopAsync();
-        await _database.RestoreAsync(DatabaseName, path, cancellationToken);
+        await Database.RestoreAsync(DatabaseName, path, cancellationToken);
     }
 
     /// <summary>Restarts the replicas at their previous addresses.</summary>
@@ -191,7 +192,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_replicas.Select(replica => replica.DisposeAsync().AsTask()));
-        await _database.DisposeAsync();
+        if (_database is not null) await _database.DisposeAsync();
         _client.Dispose();
     }
 
@@ -225,7 +226,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         var name = $"manage-{number}";
         var host = options.HostOf(name);
         var address = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://{host.Address}:{port}"));
-        var (place, password) = Connection;
+        var (place, password) = options.UsesSqlite ? (options.SqlitePath, "") : Connection;
         string[] arguments =
         [
             "manage", "--urls", Text(address), "--database", place,

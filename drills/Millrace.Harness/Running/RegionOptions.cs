@@ -44,6 +44,9 @@ internal sealed record RegionOptions
     /// <summary>Number of management replicas. With 0, edges run without authentication.</summary>
     public int Management { get; init; }
 
+    /// <summary>Whether management uses a SQLite file instead of PostgreSQL, which allows only one replica.</summary>
+    public bool UsesSqlite { get; init; }
+
     /// <summary>Options for management that replace the default, which is to accept the cluster secret.</summary>
     public IReadOnlyList<string>? ManagementArguments { get; init; }
 
@@ -52,6 +55,9 @@ internal sealed record RegionOptions
 
     /// <summary>Whether durable jobs send webhooks.</summary>
     public bool Webhooks { get; init; } = true;
+
+    /// <summary>Whether one webhook sender runs without <see cref="Webhooks"/>, whose receiver needs Node.js.</summary>
+    public bool HasIdleSender { get; init; }
 
     /// <summary>The local address on which webhook receivers listen. Senders must be able to reach it.</summary>
     public string EarHost { get; init; } = "127.0.0.1";
@@ -73,8 +79,12 @@ internal sealed record RegionOptions
 
     public string ProgramPath => Program ?? Path.Combine(Root, "artifacts/packaged/millrace");
 
-    /// <summary>Path of the kernel's test build.</summary>
-    public string FaultyKernelPath => Path.Combine(Root, "artifacts/packaged/faulty/Millrace.Kernel.Faulty");
+    /// <summary>Path of the kernel's test build. Default: the build of <c>./dev packaged</c>.</summary>
+    public string FaultyKernelPath
+    {
+        get => field ?? Path.Combine(Root, "artifacts/packaged/faulty/Millrace.Kernel.Faulty");
+        init;
+    }
 
     /// <summary>Returns the hosts of the given number of components of one kind.</summary>
     public IReadOnlyList<EngineHost> Hosts(string kind, int count) =>
@@ -97,6 +107,8 @@ internal sealed record RegionOptions
     public bool HasSmallEdgeDisks { get; init; }
 
     public string SecretPath => Path.Combine(Folder, "cluster.secret");
+
+    public string SqlitePath => Path.Combine(Folder, "management.db");
 
     public string SealPath => Path.Combine(Folder, "management.seal");
 }

@@ -11,6 +11,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     /// <summary>Number of webhook senders, if webhooks are enabled.</summary>
     public const int Senders = 2;
 
+    private const string BillingName = "bill-1";
     private const int SecretBytes = 32;
     private readonly RegionOptions _options;
     private readonly RegionEngines _engines;
@@ -47,7 +48,7 @@ internal sealed class RunningRegion : IAsyncDisposable
 
     public IReadOnlyList<RoleProcess> WebhookSenders => _senders;
 
-    /// <summary>The billing service, or null if the region does not use the packaged settings.</summary>
+    /// <summary>The billing service, or null if it has not been started. The packaged settings start it.</summary>
     public RoleProcess? Billing { get; private set; }
 
     /// <summary>All Millrace processes.</summary>
@@ -81,6 +82,15 @@ internal sealed class RunningRegion : IAsyncDisposable
             await region.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Starts the billing service in a region that does not use the packaged settings.</summary>
+    /// <param name="create">Returns the start settings for the given address.</param>
+    public async Task StartBillingAsync(Func<Uri, RoleStart> create, CancellationToken cancellationToken)
+    {
+        var host = _options.HostOf(BillingName);
+        var start = create(FreeAddress(host)) with { Name = BillingName, Host = host };
+        Billing = await RoleProcess.StartAsync(start, _thread, cancellationToken);
     }
 
     /// <summary>Restarts a role at its previous address.</summary>
@@ -123,6 +133,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         _workers = await StartAllAsync(_options.Workers, Worker, cancellationToken);
         _edges = await StartAllAsync(_options.Edges, Edge, cancellationToken);
         if (WebhookReceiver is not null) _senders = await StartAllAsync(Senders, Sender, cancellationToken);
+        else if (_options.HasIdleSender) _senders = await StartAllAsync(1, Sender, cancellationToken);
         if (_options.HasPackagedSettings) Billing = await RoleProcess.StartAsync(Biller(), _thread, cancellationToken);
     }
 
@@ -209,7 +220,7 @@ internal sealed class RunningRegion : IAsyncDisposable
 
     private RoleStart Biller()
     {
-        const string name = "bill-1";
+        const string name = BillingName;
         var host = _options.HostOf(name);
         var address = FreeAddress(host);
         var settings = RegionSettings.ReadPackaged(_options, _engines, "bill", name);
