@@ -34,8 +34,13 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
     /// <returns>The exit code.</returns>
     public async Task<int> RunAsync(List<Drill> wanted, CancellationToken cancellationToken)
     {
-        using var only = TakeLock();
-        if (only is null) return 1;
+        // Only one session may run at a time, because another would treat this session's region as a leftover.
+        using var only = TryLock(drills);
+        if (only is null)
+        {
+            Console.Out.WriteLine($"Other drills are running in {drills}. Wait for them to finish, or stop them.");
+            return 1;
+        }
         var left = Leftovers.KillAll();
         if (left > 0) Console.Out.WriteLine($"killed {left} processes left over from an earlier run");
         // Only drills that need the same components share a region.
@@ -64,17 +69,16 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         return totals.ExitCode;
     }
 
-    // Only one session may run at a time, because another would treat this session's region as a leftover.
-    private FileStream? TakeLock()
+    /// <summary>Locks a directory. Returns null if another process has the lock.</summary>
+    public static FileStream? TryLock(string folder)
     {
-        Directory.CreateDirectory(drills);
+        Directory.CreateDirectory(folder);
         try
         {
-            return new FileStream(Path.Combine(drills, "lock"), FileMode.Create, FileAccess.Write, FileShare.None);
+            return new FileStream(Path.Combine(folder, "lock"), FileMode.Create, FileAccess.Write, FileShare.None);
         }
         catch (IOException)
         {
-            Console.Out.WriteLine($"Other drills are running in {drills}. Wait for them to finish, or stop them.");
             return null;
         }
     }
@@ -159,7 +163,7 @@ internal sealed class DrillSession(string root, string drills, RunTable table, T
         }
     }
 
-    private static bool IsEnvironmentFailure(Exception exception) =>
+    public static bool IsEnvironmentFailure(Exception exception) =>
         exception is InvalidOperationException or TimeoutException or HttpRequestException or IOException
             or JsonException;
 }

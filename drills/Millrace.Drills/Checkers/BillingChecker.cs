@@ -11,7 +11,8 @@ namespace Millrace.Drills.Checkers;
 /// </summary>
 internal static class BillingChecker
 {
-    public static CheckResult Check(HistoryIndex facts)
+    /// <param name="hasLedger">Whether the region has a usage ledger, which must agree with the invoices.</param>
+    public static CheckResult Check(HistoryIndex facts, bool hasLedger = true)
     {
         var told = facts.GetEntries(Operation.Bill).Concat(facts.GetEntries(Operation.Ledger)).ToList();
         if (told.Count == 0) return CheckResult.From("J6", 0, "this drill does not run billing", []);
@@ -27,19 +28,19 @@ internal static class BillingChecker
                 .Select(runs => $"{runs.Key}: the second billing run produced a different invoice"),
             .. counts.Where(count => count.Value.Received.Results > count.Value.PossiblyLost.Results)
                 .Where(count => !bills.Contains(count.Key)).Select(count => $"{count.Key}: {count.Value}; no invoice"),
-            .. FindLedgerViolations(facts, counts, bills),
+            .. hasLedger ? FindLedgerViolations(facts, counts, bills) : [],
         ];
         return CheckResult.From("J6", told.Count, Text(counts, bills, violations.Count), violations);
     }
 
     /// <summary>Like <see cref="Check"/>, but a conversion that got an error response must not be billed.</summary>
-    public static CheckResult CheckStrictly(HistoryIndex facts)
+    public static CheckResult CheckStrictly(HistoryIndex facts, bool hasLedger = true)
     {
         var entries = facts.Entries.Select(entry =>
             entry is { F: Operation.Convert, Type: EntryType.Info, Status: not "0" }
                 ? entry with { Type = EntryType.Fail }
                 : entry);
-        return Check(new HistoryIndex([.. entries])) with { Judge = "strict J6" };
+        return Check(new HistoryIndex([.. entries]), hasLedger) with { Judge = "strict J6" };
     }
 
     /// <summary>Computes each tenant's client-side usage count.</summary>

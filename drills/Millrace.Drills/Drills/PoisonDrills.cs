@@ -13,7 +13,9 @@ namespace Millrace.Drills.Drills;
 /// <summary>Drills for poison images that crash a kernel, hang it or exhaust its memory.</summary>
 internal static class PoisonDrills
 {
-    private const string Name = "pill";
+    /// <summary>The operation of poison requests in the history.</summary>
+    public const string Name = "pill";
+
     private const string Deaths = "millrace_worker_kernel_deaths_total";
     private const int Tenants = 5;
     private const int Copies = 10;
@@ -135,10 +137,10 @@ internal static class PoisonDrills
         context.Measurements["delayed at once"] = after - between;
     }
 
-    private static TestImage CreatePoisonImage(DrillContext context, string fault, int variant) =>
+    public static TestImage CreatePoisonImage(DrillContext context, string fault, int variant) =>
         new(fault, context.Region.Photos.CreatePoisonImage(fault, variant), "");
 
-    private static Task SendAsync(
+    public static Task SendAsync(
         DrillContext context, IReadOnlyList<Caller> callers, TestImage poison, int count, int concurrency) =>
             Parallel.ForAsync(
             0, count, new ParallelOptions { MaxDegreeOfParallelism = concurrency },
@@ -147,7 +149,7 @@ internal static class PoisonDrills
                 poison with { Query = FormattableString.Invariant($"width={100 + number}") }, Name));
 
     // A crash is counted only when the kernel is reaped, and the metrics page is cached briefly.
-    private static async Task<double> CountCrashesAsync(
+    public static async Task<double> CountCrashesAsync(
         DrillContext context, string cause, CancellationToken cancellationToken)
     {
         await Task.Delay(CountedWithin, context.Time, cancellationToken);
@@ -307,7 +309,7 @@ internal static class PoisonDrills
     }
 
     // An image that hangs without using the CPU, or whose worker is lost, gives no evidence for a 422.
-    private static CheckResult CheckErrorResponses(HistoryIndex facts)
+    public static CheckResult CheckErrorResponses(HistoryIndex facts)
     {
         var ends = facts.GetEntries(Name).Where(entry => entry.Type is not EntryType.Invoke).ToList();
         var wrong = ends.Where(entry => entry.Status != (entry.Image == "hang" ? "503" : "422"))

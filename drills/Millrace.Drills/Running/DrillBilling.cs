@@ -16,6 +16,9 @@ namespace Millrace.Drills.Running;
 internal sealed class DrillBilling(
     DrillRegion region, Drill drill, DrillContext context, IReadOnlyList<(string Edge, string Epoch)> lostBefore)
 {
+    /// <summary>Begins the error of a billing run that could not start because a recorder stopped too slowly.</summary>
+    public const string Unshipped = "usage was not shipped";
+
     private static readonly string[] Runs = ["first", "second"];
 
     // Drills set clocks ahead by at most one hour.
@@ -29,7 +32,7 @@ internal sealed class DrillBilling(
         var left = await region.StopRecordersAsync(cancellationToken);
         if (left.Count > 0)
         {
-            Fail($"usage was not shipped: {string.Join(", ", left)}");
+            Fail($"{Unshipped}: {string.Join(", ", left)}");
             return;
         }
         var folder = Path.Combine(region.Options.Folder, "books");
@@ -56,11 +59,12 @@ internal sealed class DrillBilling(
 
     private async Task<JsonObject> CopyObjectsAsync(string objects)
     {
-        await Shell.RunAsync($"mkdir -p {objects}");
+        Directory.CreateDirectory(objects);
         // Object contents are immutable, so hard links suffice. The index database changes and must be copied.
         foreach (var file in Directory.EnumerateFiles(region.Options.ObjectsPath))
-            await Shell.RunAsync($"cp -a {file} {objects}");
-        await Shell.RunAsync($"cp -al {Path.Combine(region.Options.ObjectsPath, "contents")} {objects}");
+            await Shell.RunAsync(EngineHost.Loopback, "cp", "-a", file, objects);
+        var contents = Path.Combine(region.Options.ObjectsPath, "contents");
+        await Shell.RunAsync(EngineHost.Loopback, "cp", "-al", contents, objects);
         return RegionSettings.Files(objects);
     }
 
@@ -132,8 +136,8 @@ internal sealed class DrillBilling(
 
     private async Task ReadLedgerAsync(Caller caller, CancellationToken cancellationToken)
     {
-        var items = await region.Region.Ledger!.ReadAsync(
-            caller.Tenant, region.StartedAt, Latest(), cancellationToken);
+        if (region.Region.Ledger is not { } ledger) return;
+        var items = await ledger.ReadAsync(caller.Tenant, region.StartedAt, Latest(), cancellationToken);
         var sum = default(BilledUsage);
         foreach (var item in items)
         {

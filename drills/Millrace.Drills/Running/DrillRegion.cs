@@ -14,7 +14,8 @@ namespace Millrace.Drills.Running;
 
 /// <summary>
 /// The region in which drills run. Each component has its own simulated host, every caller has an API key, and an
-/// oracle provides the expected conversion results. Several drills can share one region.
+/// oracle provides the expected conversion results. Several drills can share one region. The demo's region has no
+/// simulated hosts, and therefore needs no root privileges.
 /// </summary>
 internal sealed class DrillRegion : IAsyncDisposable
 {
@@ -37,13 +38,16 @@ internal sealed class DrillRegion : IAsyncDisposable
     // The default cache takes 4 GiB and leaves 1 GiB free. Disk images are sparse files.
     private const int PackagedDiskMegabytes = 6000;
     private const string Query = "width=200&format=jpeg";
+    private const string NoHosts = "A region on the loopback interface has no simulated hosts.";
 
+    private readonly HostNetwork? _network;
+    private readonly HostDisks? _disks;
     private bool _serves = true;
 
     private DrillRegion(
-        RegionOptions options, HostNetwork network, HostDisks disks, RunningRegion region, DateTimeOffset startedAt)
+        RegionOptions options, HostNetwork? network, HostDisks? disks, RunningRegion region, DateTimeOffset startedAt)
     {
-        (Options, Network, Disks, Region, StartedAt) = (options, network, disks, region, startedAt);
+        (Options, _network, _disks, Region, StartedAt) = (options, network, disks, region, startedAt);
         Photos = new Photos(options.Root);
     }
 
@@ -52,7 +56,7 @@ internal sealed class DrillRegion : IAsyncDisposable
 
     public RegionOptions Options { get; }
 
-    public HostNetwork Network { get; }
+    public HostNetwork Network => _network ?? throw new InvalidOperationException(NoHosts);
 
     public RunningRegion Region { get; }
 
@@ -79,7 +83,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     ];
 
     /// <summary>The disks on which brokers and edges store persistent data.</summary>
-    public HostDisks Disks { get; }
+    public HostDisks Disks => _disks ?? throw new InvalidOperationException(NoHosts);
 
     public Target Ledger
     {
@@ -130,7 +134,7 @@ internal sealed class DrillRegion : IAsyncDisposable
             // RabbitMQ never flushes the settings that it writes on its first start. By default, Linux does so within
             // 30 s, but a test machine can be set to wait until after the first simulated power failure.
             await disks.FlushAsync();
-            await region.BuildOracleAsync();
+            await region.BuildOracleAsync("200", "jpeg");
             if (!options.HasPackagedSettings) await region.WarmUpAsync(cancellationToken);
             return region;
         }
@@ -139,6 +143,19 @@ internal sealed class DrillRegion : IAsyncDisposable
             await EndAsync(network, disks);
             throw;
         }
+    }
+
+    /// <summary>Starts a region with exactly the given options, and without simulated hosts or a warm-up.</summary>
+    /// <param name="width">The width to which the test images are converted.</param>
+    /// <param name="format">The format to which the test images are converted.</param>
+    public static async Task<DrillRegion> StartOnLoopbackAsync(
+        RegionOptions options, string width, string format, CancellationToken cancellationToken)
+    {
+        var startedAt = TimeProvider.System.GetUtcNow();
+        var region = new DrillRegion(
+            options, null, null, await RunningRegion.StartAsync(options, cancellationToken), startedAt);
+        await region.BuildOracleAsync(width, format);
+        return region;
     }
 
     /// <summary>Creates tenants and their keys, and waits until every edge accepts the keys.</summary>
@@ -193,7 +210,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     /// <summary>Returns the Millrace process with the given name as a fault target.</summary>
     public Target Role(string name)
     {
-        return new Target(name, Network.GetHost(name), () => Find(name).Id, () => Find(name).KillAsync(), StartAsync);
+        return new Target(name, Options.HostOf(name), () => Find(name).Id, () => Find(name).KillAsync(), StartAsync);
 
         Task StartAsync(CancellationToken cancellationToken) => Region.RestartAsync(Find(name), cancellationToken);
     }
@@ -275,7 +292,7 @@ internal sealed class DrillRegion : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Region.DisposeAsync();
-        await EndAsync(Network, Disks);
+        if (_network is not null) await EndAsync(Network, Disks);
     }
 
     private static async Task CreateDisksAsync(RegionOptions options, HostNetwork network, HostDisks disks)
@@ -294,8 +311,8 @@ internal sealed class DrillRegion : IAsyncDisposable
         await network.DisposeAsync();
     }
 
-    // Warm up first, so that JIT compilation does not distort the measurements.
-    private async Task WarmUpAsync(CancellationToken cancellationToken)
+    /// <summary>Sends some conversions, so that JIT compilation does not distort the measurements.</summary>
+    public async Task WarmUpAsync(CancellationToken cancellationToken)
     {
         const int requests = 300;
         const int concurrency = 6;
@@ -304,14 +321,14 @@ internal sealed class DrillRegion : IAsyncDisposable
         await Parallel.ForAsync(
             0, requests, new ParallelOptions { MaxDegreeOfParallelism = concurrency },
             async (number, _) => await client.ConvertAsync(
-                callers[0].Key, Images[number % Images.Count].Bytes, Query, cancellationToken));
+                callers[0].Key, Images[number % Images.Count].Bytes, Images[0].Query, cancellationToken));
     }
 
     private static IEnumerable<string> Named(string kind, int count) =>
         Enumerable.Range(1, count).Select(number => FormattableString.Invariant($"{kind}-{number}"));
 
     // The expected results come from the convert command, which works without a region.
-    private async Task BuildOracleAsync()
+    private async Task BuildOracleAsync(string width, string format)
     {
         var (from, to) = (Path.Combine(Options.Folder, "images"), Path.Combine(Options.Folder, "oracle"));
         Directory.CreateDirectory(from);
@@ -320,8 +337,9 @@ internal sealed class DrillRegion : IAsyncDisposable
         foreach (var (number, photo) in photos)
             await File.WriteAllBytesAsync(Path.Combine(from, $"{number}.jpg"), photo);
         await Shell.RunAsync(
-            EngineHost.Loopback, Options.ProgramPath, "convert", from, to, "--width", "200", "--format", "jpeg");
-        Images = [.. photos.Select(photo => new TestImage($"photo-{photo.Index}", photo.Item, Query))];
+            EngineHost.Loopback, Options.ProgramPath, "convert", from, to, "--width", width, "--format", format);
+        var query = $"width={width}&format={format}";
+        Images = [.. photos.Select(photo => new TestImage($"photo-{photo.Index}", photo.Item, query))];
         Oracle = photos.ToDictionary(
             photo => $"photo-{photo.Index}",
             photo => Hash(Directory.EnumerateFiles(to, $"{photo.Index}.*").Single()));
