@@ -1,8 +1,10 @@
 # shellcheck shell=bash
-# ./dev demo: starts the service and converts a photo.
+# ./dev demo: starts the service and converts a photo. ./dev demo region: takes a whole region through faults.
 
 demo() {
   need_dotnet
+  [ "${1:-}" != region ] || demo_region "${@:2}"
+  [ $# = 0 ] || die "there is no demo '$1'; run ./dev demo or ./dev demo region"
   want_sandbox; install_missing
   say "building (the first build takes about a minute)"
   build_one src/app/Millrace src clients/dotnet
@@ -29,6 +31,34 @@ demo() {
   say "result: $PWD/$out/photo-300.jpg"
   say "to run the service yourself: ./dev run serve --urls http://127.0.0.1:8080 --data data --open --images DIRECTORY"
   say "its web console is then at http://127.0.0.1:8080/console"
+}
+
+demo_region() {
+  [[ $* =~ ^(--keep)?$ ]] || die "the only option of ./dev demo region is --keep"
+  want_sandbox; want setpriv util-linux
+  demo_engines
+  install_missing
+  say "building (the first build takes about two minutes)"
+  build_one src/app/Millrace src clients/dotnet
+  build_one tests/Millrace.Kernel.Faulty src/imaging tests/Millrace.Kernel.Faulty
+  build_one drills/Millrace.Drills drills tests/Millrace.Engines src packaging/systemd
+  exec artifacts/bin/Millrace.Drills/debug/Millrace.Drills demo "$@"
+}
+
+# Uses the system's RabbitMQ and libfaketime. Installs a missing one from conda-forge, which needs no root, or marks its
+# system package for installation if there is no micromamba.
+demo_engines() {
+  local rabbit=$PWD/artifacts/engines/rabbitmq-server clock=$PWD/artifacts/engines/libfaketime
+  if ! has_rabbit && conda_packages "$rabbit" rabbitmq-server=4.2; then
+    export MILLRACE_TEST_RABBITMQ=$rabbit/lib/rabbitmq PATH=$rabbit/lib/erlang/bin:$PATH
+  else
+    want_engines
+  fi
+  if ! has_clock && conda_packages "$clock" libfaketime; then
+    export MILLRACE_TEST_LIBFAKETIME=$clock/lib/faketime/libfaketimeMT.so.1
+  else
+    want_clock
+  fi
 }
 
 # request ADDRESS PATH OUTPUT [UPLOAD]: saves the response body. Uses bash's sockets, so the demo does not need curl.

@@ -37,11 +37,13 @@ allow_services() {
 }
 
 want_sandbox() { want '/usr/lib/*/libseccomp.so.2' libseccomp2; }
-want_engines() { want '/usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin/rabbitmq-server' rabbitmq-server; want setpriv util-linux; }
+has_rabbit() { compgen -G '/usr/lib/rabbitmq/lib/rabbitmq_server-*/sbin/rabbitmq-server' >/dev/null; }
+want_engines() { has_rabbit || missing+=(rabbitmq-server); want setpriv util-linux; }
 want_postgres() {
   want '/usr/lib/postgresql/*/bin/initdb' postgresql; want /usr/sbin/pgbouncer pgbouncer; want setpriv util-linux
 }
-want_clock() { want '/usr/lib/*/faketime/libfaketimeMT.so.1' libfaketime; }
+has_clock() { compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null; }
+want_clock() { has_clock || missing+=(libfaketime); }
 want_nemesis() { want ip iproute2; want iptables iptables; want nsenter util-linux; want /usr/sbin/haproxy haproxy; }
 # VDE delays packets where Linux was built without netem.
 want_wide_area() { want_nemesis; want curl curl; want vde_switch vde-switch; want wirefilter vde-wirefilter; }
@@ -112,10 +114,17 @@ install_minio() {
   [ ! -e "$folder/installed" ] || return 0
   command -v micromamba >/dev/null || die "micromamba is missing. The tests need it to install MinIO from conda-forge.
 Install it from https://mamba.readthedocs.io. With sudo, pass your PATH on: sudo env \"PATH=\$PATH\" ./dev …"
-  say "installing MinIO in $folder"
+  conda_packages "$folder" minio-server minio-client
+}
+
+# conda_packages DIR PACKAGE…: installs packages from conda-forge in DIR, once. Fails if micromamba cannot do that.
+conda_packages() {
+  local folder=$1; shift
+  [ ! -e "$folder/installed" ] || return 0
+  command -v micromamba >/dev/null || return 1
+  say "installing $* in $folder"
   rm -rf "$folder"
-  micromamba create -y -q -p "$folder" -c conda-forge minio-server minio-client
-  touch "$folder/installed"
+  micromamba create -y -q -p "$folder" -c conda-forge "$@" && touch "$folder/installed"
 }
 
 # Any version of npm can download the model.

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Millrace.Drills;
+using Millrace.Drills.Demo;
 
 var invocation = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromMinutes(2) };
-return await DrillCommand.Create().Parse(args).InvokeAsync(invocation);
+var parsed = args is ["demo", .. var options] ? DemoCommand.Create().Parse(options) : DrillCommand.Create().Parse(args);
+return await parsed.InvokeAsync(invocation);
