@@ -29,7 +29,7 @@ jobs:
           - { name: lint, logs: tests, command: ./dev test lint }
           - { name: engines, logs: tests, command: ./dev test engines }
           - { name: e2e, logs: tests, command: ./dev test e2e }
-          - { name: drills, logs: drills, command: ./dev drill && ./dev package --check deb tool }
+          - { name: drills, logs: drills, command: ./dev demo region && ./dev drill && ./dev package --check deb tool }
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
@@ -41,7 +41,13 @@ jobs:
       - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" sh -c '${{ matrix.command }}'
       - uses: actions/upload-artifact@v4
         if: failure()
-        with: { name: '${{ matrix.name }}', path: 'artifacts/${{ matrix.logs }}' }
+        with:
+          name: ${{ matrix.name }}
+          path: |
+            artifacts/${{ matrix.logs }}
+            artifacts/demo-region/timeline.html
+            artifacts/demo-region/history.jsonl
+            artifacts/demo-region/region/*.log
   docker:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
