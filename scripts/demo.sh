@@ -54,7 +54,7 @@ demo_engines() {
   else
     want_engines
   fi
-  if ! has_clock && conda_packages "$clock" libfaketime; then
+  if ! has_clock && conda_packages "$clock" libfaketime=0.9.8; then
     export MILLRACE_TEST_LIBFAKETIME=$clock/lib/faketime/libfaketimeMT.so.1
   else
     want_clock

@@ -79,7 +79,7 @@ internal static class DemoChecks
     /// <param name="election">The time until every queue of the killed node had a new leader, or null.</param>
     public static IReadOnlyList<CheckResult> CheckElection(HistoryIndex facts, int queues, TimeSpan? election)
     {
-        var text = $"the node led {queues} queues, which had new leaders {Describe(election)}";
+        var text = $"the node led {queues} of the queues for uploads, and the election ended {Describe(election)}";
         var elected = queues == 0 ? Unknown("election", "the node led no queue")
             : CheckResult.Expect("election", election is not null, text);
         return [FaultChecker.Check(facts), elected, CheckResponses(facts)];
@@ -192,7 +192,7 @@ internal static class DemoChecks
         new([.. facts.Entries.Where(keeps)]);
 
     private static string Describe(TimeSpan? time) =>
-        time is { } known ? Invariant($"after {known.TotalSeconds:0.00} s") : "at no time during the wait";
+        time is { } known ? Invariant($"after {known.TotalSeconds:0.00} s") : "only after the time limit, if ever";
 
     private static CheckResult Unknown(string name, string text) => new(name, CheckState.Unknown, text, []);
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
 
@@ -26,6 +27,8 @@ internal static class DemoCommand
 
     private static async Task<int> RunAsync(bool keeps, CancellationToken cancellationToken)
     {
+        // All requests go to the loopback interface, so ignore a proxy in the environment.
+        HttpClient.DefaultProxy = new WebProxy();
         var root = Directory.GetCurrentDirectory();
         var folder = Directory.CreateDirectory(Path.Combine(root, "artifacts/demo-region")).FullName;
         using var only = DrillSession.TryLock(folder);

@@ -33,6 +33,8 @@ internal sealed class DemoLoad
     /// <summary>Tells the viewer what is happening.</summary>
     public required Action<string> Say { get; init; }
 
+    public bool IsStopped { get; private set; }
+
     public RunningRegion Region => Context.Region.Region;
 
     /// <summary>A tenant without steady load, which sends the burst and the jobs of the killed edge.</summary>
@@ -153,7 +155,11 @@ internal sealed class DemoLoad
     }
 
     /// <summary>Stops the load, and waits for its requests and for up to a minute for its jobs.</summary>
-    public Task StopAsync() => _stopAsync();
+    public Task StopAsync()
+    {
+        IsStopped = true;
+        return _stopAsync();
+    }
 
     /// <summary>
     /// Waits for the uploads in flight, and returns the history since the previous call. A request that a fault delays

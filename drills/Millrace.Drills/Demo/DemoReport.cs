@@ -13,8 +13,9 @@ internal sealed record DemoStep(
 internal sealed record StepResult(DemoStep Step, double From, double To, IReadOnlyList<CheckResult> Checks)
 {
     /// <summary>The checks to show. Those of the preconditions are shown only if they do not hold.</summary>
-    public IEnumerable<CheckResult> Observations => Checks.Where(check =>
-        check.State is not CheckState.Holds || check.Judge is not (SaturationChecker.Name or "faults"));
+    public IEnumerable<CheckResult> Observations => Checks
+        .Where(check => check.State is not CheckState.Holds || check.Judge is not (SaturationChecker.Name or "faults"))
+        .Select(check => check with { Examples = [.. check.Examples.Distinct()] });
 
     public CheckState State => DemoChecks.Summarize(Checks);
 

@@ -67,8 +67,8 @@ internal static class DemoSteps
         var leader = await Leaders.BusiestAsync(load.Region.Brokers);
         var survivor = nodes.First(node => node != leader);
         var led = (await survivor.GetLeadersAsync())
-            .Where(queue => queue.Value == leader.Name && queue.Key != PoisonStream.Name).Select(queue => queue.Key)
-            .ToList();
+            .Where(queue => queue.Value == leader.Name && queue.Key.EndsWith(".interactive", StringComparison.Ordinal))
+            .Select(queue => queue.Key).ToList();
         TimeSpan? election = null;
         await load.KillAsync(load.Brokers[nodes.IndexOf(leader)], async () =>
         {
@@ -213,7 +213,7 @@ internal static class DemoSteps
     private static async Task<double> ReadAsync(
         RoleProcess role, string metric, string label, CancellationToken cancellationToken)
     {
-        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var client = new HttpClient();
         return await new Metrics(client).SumAsync(
             [role.Start.Address], metric, labels => labels.Contains(label, StringComparison.Ordinal),
             cancellationToken);

@@ -77,7 +77,7 @@ internal sealed class LiveView : IDisposable
     private void Refresh()
     {
         if (_isTerminal) Write([]);
-        else if (Interlocked.Increment(ref _ticks) % PlainEvery == 0 && GetFigures() is { Count: > 0 } figures)
+        else if (++_ticks % PlainEvery == 0 && _load is { IsStopped: false } && GetFigures() is [_, ..] figures)
             Say(string.Join(", ", figures.Select(figure => $"{figure.Name} {figure.Text}")));
     }
 
