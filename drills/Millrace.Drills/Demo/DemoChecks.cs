@@ -138,7 +138,7 @@ internal static class DemoChecks
             ? CheckResult.Expect("usage", kill.Shipped >= kill.Unshipped, text)
             : Unknown("usage", "the edge's journal had no records to lose");
         var responses = CheckResponses(Filter(facts, entry => !IsBrokenOff(entry)), "others");
-        var brokenOff = $"the kill broke off {facts.Entries.Count(IsBrokenOff)} uploads, and {responses.Text}";
+        var brokenOff = $"the kill broke off {facts.Entries.Count(IsBrokenOff)} of the uploads, and {responses.Text}";
         return [FaultChecker.Check(facts), .. jobs, survivors, usage, responses with { Text = brokenOff }];
 
         bool IsBrokenOff(HistoryEntry entry) =>

@@ -15,7 +15,9 @@ namespace Millrace.Drills.Demo;
 internal sealed class DemoLoad
 {
     private const int SteadyTenants = 4;
-    private static readonly LoadPlan Plan = new() { ConversionsPerSecond = 50, JobsPerSecond = 2 };
+
+    // With less load, the slowed worker of a fast machine would still keep up.
+    private static readonly LoadPlan Plan = new() { ConversionsPerSecond = 96, JobsPerSecond = 4 };
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(60);
 
     private readonly Func<Task> _stopAsync;
