@@ -38,6 +38,12 @@ public sealed record ImageUrl
     /// </summary>
     public ISourceLayout? Layout { get; init; }
 
+    /// <summary>Whether the URL or a preset names a gravity, even the center, or a crop rectangle.</summary>
+    [JsonIgnore] public bool NamesPosition { get; init; }
+
+    /// <summary>The source's focal point, or null if it has none or <see cref="WithFocalPoint"/> ignored it.</summary>
+    public FocalPoint? FocalPoint { get; init; }
+
     /// <summary>The mount's limit on the size of the result, or null if it has none.</summary>
     public SizeBound? Bound { get; init; }
 
@@ -134,6 +140,13 @@ public sealed record ImageUrl
     /// <summary>The codes that the URL adds to the response's warning header. They are safe to send.</summary>
     [JsonIgnore] public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Adds the source's focal point, unless it cannot change the result.</summary>
+    public ImageUrl WithFocalPoint(FocalPoint point)
+    {
+        var mayCrop = Layout is not null || Imaging.Transforms.FocalPoint.CanAffect(Transform);
+        return mayCrop && !NamesPosition ? this with { FocalPoint = point } : this;
+    }
+
     /// <summary>
     /// Returns the final transform for a source image. The transform has either the format from
     /// <see cref="ChooseFormat"/> or, for <c>format:best</c>, the list of candidate formats.
@@ -143,7 +156,7 @@ public sealed record ImageUrl
     public Transform ResolveTransform(string? accept, ImageHeader source)
     {
         if (IsSkippedSvg(source)) return CanonicalTransform.SanitizedSvg;
-        var resolved = Layout is null ? this : this with { Transform = Layout.Resolve(Transform, source) };
+        var resolved = Layout is null && FocalPoint is null ? this : this with { Transform = ResolveGeometry(source) };
         var transform = resolved.PreferJpeg(accept, source) ?? resolved.ResolveFormat(accept, source);
         if (KeepsDamagedJpeg && source.Format == ImageFormat.Jpeg) transform = transform with { KeepsDamaged = true };
         transform = Bound?.Apply(transform, source) ?? transform;
@@ -155,6 +168,16 @@ public sealed record ImageUrl
     /// <summary>Returns an error if the result for a source would exceed <see cref="Bound"/>.</summary>
     public ImageUrlError? CheckResultSize(ImageHeader source) =>
         IsSkippedSvg(source) ? null : Bound?.Check(Layout?.Resolve(Transform, source) ?? Transform, source);
+
+    private Transform ResolveGeometry(ImageHeader source)
+    {
+        var transform = Layout?.Resolve(Transform, source) ?? Transform;
+        if (FocalPoint is not { } point) return transform;
+
+        // The URL names no rectangle, so any offsets are those that the layout has calculated to center its crop.
+        if (transform.Crop is { } crop) transform = transform with { Crop = crop with { X = null, Y = null } };
+        return point.ApplyTo(transform, source);
+    }
 
     private Transform ResolveFormat(string? accept, ImageHeader source)
     {

@@ -23,6 +23,10 @@ public static class Rotation
         return gravity;
     }
 
+    /// <summary>The inverse of <see cref="TurnBack"/>, which cancels out if it is applied four times.</summary>
+    internal static Gravity TurnForward(this Transform transform, Gravity gravity) =>
+        transform.TurnBack(transform.TurnBack(transform.TurnBack(gravity)));
+
     /// <summary>Returns the size of the rectangle that contains a tilted image.</summary>
     public static (double Width, double Height) GetTiltedSize(this Transform transform, double width, double height)
     {

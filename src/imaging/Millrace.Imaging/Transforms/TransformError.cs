@@ -30,4 +30,11 @@ public sealed record TransformError(string Parameter, string Value, string Allow
 }
 
 /// <summary>The result of parsing a transform: either the transform or the first error.</summary>
-public readonly record struct TransformParseResult(Transform? Transform, TransformError? Refusal);
+public readonly record struct TransformParseResult(Transform? Transform, TransformError? Refusal)
+{
+    /// <summary>
+    /// Whether the parameters include a gravity or a crop rectangle, which overrides a <see cref="FocalPoint"/>. The
+    /// canonical transform cannot tell, because it omits <c>gravity=center</c>.
+    /// </summary>
+    public bool NamesPosition { get; init; }
+}

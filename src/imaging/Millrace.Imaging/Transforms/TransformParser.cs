@@ -74,9 +74,9 @@ public static class TransformParser
             if (parameter.Read(draft, value) is not { } read) return Reject(name, value, parameter.Allowed);
             draft = read;
         }
-        return TransformConflicts.Find(draft, given) is { } refusal
-            ? new(null, refusal)
-            : new(draft.ToTransform(), null);
+        if (TransformConflicts.Find(draft, given) is { } refusal) return new(null, refusal);
+        var namesGravity = given.ContainsKey("gravity") || given.ContainsKey("crop-gravity");
+        return new(draft.ToTransform(), null) { NamesPosition = namesGravity || draft.Transform.Crop?.X is not null };
     }
 
     private static TransformParseResult RejectUnknown(string name, string value)

@@ -13,6 +13,10 @@ internal static class TransformPlacement
     /// <summary>Returns whether the source crop is positioned by gravity instead of explicit offsets.</summary>
     public static bool HasGravityCrop(Transform t) => t.Crop is { X: null };
 
+    /// <summary>Returns whether the scaled image can exceed the target size, so that the excess is cropped.</summary>
+    public static bool CropsToBox(Transform t) => t.Fit is Fit.Cover or Fit.CoverDown or Fit.Auto
+        || ((t.MinWidth is not null || t.MinHeight is not null) && (t.Width is not null || t.Height is not null));
+
     /// <summary>Returns whether the transform can extend the canvas.</summary>
     public static bool Extends(Transform t) => t.Extend || t.ExtendRatio || t.Fit == Fit.Contain;
 
@@ -76,10 +80,6 @@ internal static class TransformPlacement
     // There is no content to detect on an empty canvas, so the image is centered.
     private static Gravity ToCanvasGravity(Gravity gravity) =>
         gravity.IsDetected ? Gravity.Center : NormalizeGravity(gravity);
-
-    // A minimum width or height can make the image exceed the target size, and the excess is cropped.
-    private static bool CropsToBox(Transform t) => t.Fit is Fit.Cover or Fit.CoverDown or Fit.Auto
-        || ((t.MinWidth is not null || t.MinHeight is not null) && (t.Width is not null || t.Height is not null));
 
     private static bool IsCompassCoordinate(int point) => point is 0 or Geometry.FullScale / 2 or Geometry.FullScale;
 }

@@ -102,6 +102,7 @@ public sealed class CloudflareDialect : IUrlDialect
             Source = source,
             Transform = CanonicalTransform.Normalize(transform),
             Layout = draft.Layout.Trims() || draft.Layout.OnlyEnlarges ? draft.Layout : null,
+            NamesPosition = draft.NamesGravity || draft.Layout.Trims(),
             Format = draft.Format,
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,

@@ -19,6 +19,8 @@ internal sealed class CloudflareDraft
     /// <summary>The value of the <c>flip</c> option, or an empty string.</summary>
     public string Flip { get; set; } = "";
 
+    public bool NamesGravity { get; set; }
+
     public bool RedirectsOnError { get; set; }
 
     public decimal Brightness { get; set; } = 1;

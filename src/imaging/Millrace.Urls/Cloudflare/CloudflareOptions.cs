@@ -179,6 +179,7 @@ internal static class CloudflareOptions
         };
         if (gravity is null) return false;
         draft.Transform = draft.Transform with { Gravity = gravity.Value };
+        draft.NamesGravity = true;
         return true;
     }
 

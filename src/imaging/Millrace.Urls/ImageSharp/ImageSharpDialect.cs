@@ -78,6 +78,7 @@ public sealed partial class ImageSharpDialect : QueryDialect
             Transform = CanonicalTransform.Normalize(
                 transform with { Format = ImageUrl.ToOutputFormat(format, negotiable.Count > 0) }),
             Layout = layout is { Width: 0, Height: 0, Crop: null } ? null : layout,
+            NamesPosition = layout is not { Focus: null, Crop: null } || options.UsedNames.Contains("ranchor"),
             Format = format,
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,

@@ -56,6 +56,7 @@ public sealed class ImgixDialect : QueryDialect
         url = url with
         {
             Layout = layout.NeedsSource() ? layout : null,
+            NamesPosition = layout.Area is not null || options.UsedNames.Contains("crop"),
             WatermarkSources = markSource is null ? null : [markSource],
         };
         return new ParsedImageUrl(ReadResponse(url, options)) { Size = layout.GetRequestedSize(), Quality = quality };

@@ -83,6 +83,7 @@ public static class ImageUrlReader
         {
             Source = source,
             Transform = UrlTransformBuilder.Build(in draft, isNegotiable: negotiable.Count > 0),
+            NamesPosition = draft.NamesPosition || draft.Transform.CropGravity is not null,
             Format = draft.Format,
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,

@@ -141,6 +141,7 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         if (parsing.Transform!.Watermark is { } mark)
             return new("watermark", mark.Source, "a preset without a watermark");
         TransformPreset.Apply(parsing.Transform, ref draft);
+        draft.NamesPosition |= parsing.NamesPosition;
         return null;
     }
 }

@@ -31,16 +31,20 @@ public static class PresetParser
         if (lists.Count > 1 || names.Length > PresetsMax)
             return Reject(lists[^1], $"one comma-separated list of at most {PresetsMax} presets");
         var inherited = new Dictionary<string, string>(StringComparer.Ordinal);
+        var namesPosition = false;
         foreach (var name in names)
         {
-            if (Expand(name, presets) is not { } values) return Reject(name, ImageUrlError.ExistingPreset);
+            if (Expand(name, presets, ref namesPosition) is not { } values)
+                return Reject(name, ImageUrlError.ExistingPreset);
             foreach (var (key, value) in values) inherited[key] = value;
         }
         foreach (var (key, _) in parameters) inherited.Remove(key);
-        return TransformParser.Parse(inherited.Concat(parameters.Where(each => each.Key != Parameter)));
+        var result = TransformParser.Parse(inherited.Concat(parameters.Where(each => each.Key != Parameter)));
+        return result with { NamesPosition = result.NamesPosition || namesPosition };
     }
 
-    private static List<KeyValuePair<string, string>>? Expand(string name, IReadOnlyDictionary<string, string> presets)
+    private static List<KeyValuePair<string, string>>? Expand(
+        string name, IReadOnlyDictionary<string, string> presets, ref bool namesPosition)
     {
         if (!presets.TryGetValue(name, out var text)) return null;
         if (text.Length == 0 || OptionReader.IsQuery(text)) return Decode(text);
@@ -51,9 +55,9 @@ public static class PresetParser
             Defaults = text,
             Presets = presets.Where(each => each.Key != OptionReader.DefaultPreset).ToDictionary(),
         };
-        return ImageUrlReader.Read("/unsafe/plain/local:///any", rules).Url is { } url
-            ? Decode(TransformSerializer.Write(url.GetKnownTransform()))
-            : null;
+        if (ImageUrlReader.Read("/unsafe/plain/local:///any", rules).Url is not { } url) return null;
+        namesPosition |= url.NamesPosition;
+        return Decode(TransformSerializer.Write(url.GetKnownTransform()));
     }
 
     // Returns null if the encoding is invalid.

@@ -54,6 +54,7 @@ internal struct UrlDraft()
     public bool IsNegotiated;
 
     // These options are not part of the transform. They are copied to ImageUrl.
+    public bool NamesPosition;
     public Dictionary<ImageFormat, int>? Qualities;
     public FormatChoices Choices;
     public List<ImageFormat>? SkipFormats;

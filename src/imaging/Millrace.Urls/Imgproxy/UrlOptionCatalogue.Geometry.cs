@@ -31,7 +31,7 @@ public static partial class UrlOptionCatalogue
         Create("gravity", ["g"], $"sm (smart crop) or obj:face, without offsets; {GravitySyntax}",
             "Selects the part of the image to keep when cropping. sm (smart) detects the most interesting region. "
             + "obj:face keeps the faces, and acts as sm if there are none. Default: ce (center).",
-            (ref d, ref a) => a.ReadGravity(ref d.Gravity), "The only class of obj is face. objw is not supported."),
+            ReadGravity, "The only class of obj is face. objw is not supported."),
         Create("crop", ["c"],
             "WIDTH:HEIGHT:GRAVITY, where sizes of 1 or more are pixels, smaller sizes are a fraction of the source "
             + "size, and 0 is the full width or height",
@@ -99,6 +99,12 @@ public static partial class UrlOptionCatalogue
         var still = draft.Transform.Still with { Second = decimal.Round((decimal)second, 2) };
         draft.Transform = draft.Transform with { Still = still };
         return true;
+    }
+
+    private static bool ReadGravity(ref UrlDraft draft, ref OptionArguments arguments)
+    {
+        draft.NamesPosition = true;
+        return arguments.ReadGravity(ref draft.Gravity);
     }
 
     private static bool ReadCrop(ref UrlDraft draft, ref OptionArguments arguments)

@@ -19,11 +19,15 @@ public static class UrlOptionWriter
 
     /// <param name="transform">A canonical transform from <see cref="TransformParser"/>.</param>
     /// <param name="cropsBeforeRotation">The server's <see cref="ImageUrlRules.CropsBeforeRotation"/>.</param>
-    public static WrittenUrlOptions Write(Transform transform, bool cropsBeforeRotation = false)
+    /// <param name="overridesFocalPoint">Whether a centered crop must stay centered if there is a focal point.</param>
+    public static WrittenUrlOptions Write(
+        Transform transform, bool cropsBeforeRotation = false, bool overridesFocalPoint = false)
     {
         var equivalent = ToUrlTerms(transform);
         var written = cropsBeforeRotation ? equivalent : TurnedCrop.FromSource(equivalent);
         string[] options = [.. UrlOptionSyntax.Write(CanonicalTransform.Normalize(written))];
+        var isCentered = transform.Gravity == Gravity.Center && transform.CropGravity is null;
+        if (overridesFocalPoint && isCentered && FocalPoint.CanAffect(transform)) options = [.. options, "g:ce"];
         var rules = ImageUrlRules.Default with { CropsBeforeRotation = cropsBeforeRotation };
         return new(options, FindDifferences(equivalent, options, rules));
     }

@@ -93,9 +93,9 @@ public static class UrlSigner
 
     private static string? AddTransform(string query, ImageUrlRules rules, List<string> options)
     {
-        var (transform, refusal) = TransformParser.Parse(query);
-        if (transform is null) return refusal!.ToString();
-        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation);
+        var parsing = TransformParser.Parse(query);
+        if (parsing.Transform is not { } transform) return parsing.Refusal!.ToString();
+        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, parsing.NamesPosition);
         options.AddRange(written.Options);
         return written.Unsupported.Count == 0
             ? null

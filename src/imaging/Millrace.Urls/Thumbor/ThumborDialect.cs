@@ -118,6 +118,7 @@ public sealed class ThumborDialect : IUrlDialect
             Source = source,
             Transform = CanonicalTransform.Normalize(transform),
             Layout = transform.Trim is null ? layout : null,
+            NamesPosition = draft.IsAligned || layout is not { IsSmart: false, Crop: null, Focals.Boxes: [] },
             Format = draft.Format,
             Negotiable = negotiable,
             PreferredFormats = rules.PreferredFormats,

@@ -25,6 +25,9 @@ internal sealed class ThumborDraft
 
     public bool IsMeta { get; set; }
 
+    /// <summary>Whether the path has an alignment, even <c>center</c> or <c>middle</c>.</summary>
+    public bool IsAligned { get; set; }
+
     public ImageFormat? Format { get; set; }
 
     public TimeSpan? MaxAge { get; set; }

@@ -51,7 +51,7 @@ internal sealed record ThumborMeta(string Url, ThumborLayout Layout, bool AutoOr
         ["bottom"] = crop.Y + crop.Height,
     };
 
-    private static JsonObject Describe(FocalPoint point, string origin) => new()
+    private static JsonObject Describe(FocalArea point, string origin) => new()
     {
         ["x"] = point.X,
         ["y"] = point.Y,

@@ -29,6 +29,7 @@ internal static partial class ThumborPathReader
         var options = Options().Match(path);
         var groups = options.Groups;
         draft.IsMeta = groups["meta"].Success;
+        draft.IsAligned = groups["alignX"].Success || groups["alignY"].Success;
         if (groups["debug"].Success) draft.Ignored.Add("debug");
         if (groups["trim"].Success) ReadTrim(groups, draft);
         if (groups["crop"].Success) ReadCrop(groups["crop"], draft);

@@ -5,7 +5,7 @@ namespace Millrace.Urls.Thumbor;
 internal readonly record struct PixelSize(int Width, int Height);
 
 /// <summary>A point of interest in the manually cropped image, with the size of its box.</summary>
-internal readonly record struct FocalPoint(int X, int Y, int Width, int Height)
+internal readonly record struct FocalArea(int X, int Y, int Width, int Height)
 {
     public long Weight => (long)Width * Height;
 }
@@ -17,7 +17,7 @@ internal readonly record struct FocalPoint(int X, int Y, int Width, int Height)
 /// <param name="ManualCrop">The area that the URL selects, or null for the whole source.</param>
 /// <param name="Image">The size after the manual crop.</param>
 /// <param name="Focals">The focal points that are inside the manual crop.</param>
-internal sealed record ThumborPlan(PixelRectangle? ManualCrop, PixelSize Image, IReadOnlyList<FocalPoint> Focals)
+internal sealed record ThumborPlan(PixelRectangle? ManualCrop, PixelSize Image, IReadOnlyList<FocalArea> Focals)
 {
     /// <summary>The part of the image that has the aspect ratio of the box, or null if nothing is cut.</summary>
     public PixelRectangle? Window { get; private init; }
@@ -47,7 +47,7 @@ internal sealed record ThumborPlan(PixelRectangle? ManualCrop, PixelSize Image, 
     }
 
     /// <summary>Returns the point that the alignment selects, which applies if there are no focal points.</summary>
-    public FocalPoint GetAlignmentPoint(ThumborLayout layout) =>
+    public FocalArea GetAlignmentPoint(ThumborLayout layout) =>
         new((int)((long)Image.Width * layout.AlignX / 2), (int)((long)Image.Height * layout.AlignY / 2), 1, 1);
 
     /// <summary>Returns the area of the source that is resized.</summary>
@@ -89,14 +89,14 @@ internal sealed record ThumborPlan(PixelRectangle? ManualCrop, PixelSize Image, 
             layout.IsCropRelative ? Math.Round(value * side, MidpointRounding.AwayFromZero) : value, side);
     }
 
-    private static List<FocalPoint> GetFocalPoints(ThumborLayout layout, PixelRectangle? crop, int width, int height)
+    private static List<FocalArea> GetFocalPoints(ThumborLayout layout, PixelRectangle? crop, int width, int height)
     {
         var points =
             from written in layout.Focals.Boxes
             let box = written.HasFractions
                 ? new(written.Left * width, written.Top * height, written.Right * width, written.Bottom * height)
                 : written
-            select new FocalPoint(
+            select new FocalArea(
                 (int)((box.Left + box.Right) / 2), (int)((box.Top + box.Bottom) / 2),
                 (int)Math.Max(1, box.Right - box.Left), (int)Math.Max(1, box.Bottom - box.Top));
         if (crop is not { } area) return [.. points];
