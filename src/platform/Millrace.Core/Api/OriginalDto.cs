@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Millrace.Core.Originals;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Api;
 
@@ -16,9 +17,23 @@ public sealed record OriginalDto(
     [property: Description("The height in pixels, after the EXIF orientation is applied.")] int Height,
     DateTimeOffset ModifiedAt)
 {
+    [Description("The point that crops keep in view. Included only if the original has one.")]
+    public FocalPointDto? FocalPoint { get; init; }
+
     public static OriginalDto From(StoredOriginal original) => new(
         original.Path, original.Source, original.Bytes, original.Sha256, original.ETag, original.Format,
-        original.ContentType, original.Width, original.Height, original.ModifiedAt);
+        original.ContentType, original.Width, original.Height, original.ModifiedAt)
+    {
+        FocalPoint = original.FocalPoint is { } point ? FocalPointDto.From(point) : null,
+    };
+}
+
+public sealed record FocalPointDto(
+    [property: Description("The distance from the left edge, as a fraction of the width.")] double X,
+    [property: Description("The distance from the top edge, as a fraction of the height.")] double Y)
+{
+    public static FocalPointDto From(FocalPoint point) =>
+        new((double)point.X / Geometry.FullScale, (double)point.Y / Geometry.FullScale);
 }
 
 public sealed record OriginalPageDto(

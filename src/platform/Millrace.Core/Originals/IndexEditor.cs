@@ -1,3 +1,5 @@
+using Millrace.Imaging.Transforms;
+
 namespace Millrace.Core.Originals;
 
 /// <summary>Prepares the successor of a commit in memory. Not thread-safe.</summary>
@@ -30,15 +32,32 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         if (result.Status != WriteStatus.Written) return result;
         if (change.MovedFrom is { } source)
         {
-            if ((await _live.FindAsync(source.Path, cancellationToken))?.Version != source.Version)
+            var latest = await _live.FindAsync(source.Path, cancellationToken);
+            if (latest?.Version != source.Version)
                 return result with { Status = WriteStatus.NotFound, After = current };
+
+            // The focal point can have changed since the file was read.
+            change = change with { Original = change.Original!.WithFocalPoint(latest.FocalPoint) };
             await SetAsync(source.Path, source, null, cancellationToken);
             Discard(source);
         }
-        await SetAsync(change.Path, current, change.Original, cancellationToken);
+        var added = change.GetSuccessor(current);
+        await SetAsync(change.Path, current, added, cancellationToken);
         _peak = Math.Max(_peak, _bytes);
         await UpdateTrashAsync(change, current, cancellationToken);
         Acknowledge(change.Id, change.Original?.ModifiedAt);
+        return result with { After = added };
+    }
+
+    /// <summary>Sets or removes the focal point of an original if the conditions are met.</summary>
+    /// <param name="id">The ID under which the write was announced.</param>
+    public async Task<WriteResult> SetFocalPointAsync(
+        Guid id, string path, FocalPoint? point, WriteConditions conditions, CancellationToken cancellationToken)
+    {
+        var result = conditions.EvaluateFocalPoint(await _live.FindAsync(path, cancellationToken), point, _bytes);
+        if (result.Status != WriteStatus.Written) return result;
+        await _live.SetAsync(path, result.After, cancellationToken);
+        Acknowledge(id, null);
         return result;
     }
 
@@ -146,6 +165,15 @@ internal sealed record OriginalChange(
 
     /// <summary>The size of the file if it is a copy whose source the change discards, and otherwise 0.</summary>
     public long CopiedBytes => IsRestore || MovedFrom is not null ? Original!.Bytes : 0;
+
+    /// <summary>Returns the new original, which inherits the focal point of identical bytes.</summary>
+    public StoredOriginal? GetSuccessor(StoredOriginal? current)
+    {
+        if (current?.FocalPoint is not { } point || current.Sha256 != Original?.Sha256) return Original;
+
+        // The point in the trash is older than the current one.
+        return IsRestore || Original.FocalPoint is null ? Original.WithFocalPoint(point) : Original;
+    }
 
     // A move does not increase the stored bytes, so it is allowed above the limit.
     public WriteResult Evaluate(StoredOriginal? current, long storedBytes) =>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Originals;
 
@@ -175,6 +176,26 @@ public sealed class OriginalLibrary
         return result;
     }
 
+    /// <summary>Sets or removes the focal point of an original. Its file and its version stay the same.</summary>
+    public async Task<WriteResult> SetFocalPointAsync(
+        string tenant, string path, FocalPoint? point, WriteConditions conditions, CancellationToken cancellationToken)
+    {
+        var commit = await _latest.ReadAsync(tenant, cancellationToken);
+        var current = await _tree.FindAsync(tenant, commit.Root, path, cancellationToken);
+        var expected = conditions.EvaluateFocalPoint(current, point, commit.Bytes);
+        if (expected.Status != WriteStatus.Written) return expected;
+        if (conditions.Garbage is { } limit)
+            _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit, mayEvict: false);
+
+        // The announcement leads the sweep to the nodes that the commit replaces.
+        var id = Guid.CreateVersion7(_time.GetUtcNow());
+        await Store.WriteJsonAsync(
+            OriginalKeys.Change(tenant, id), path, IndexJson.Default.String, PutMode.Create, cancellationToken);
+        return await _batcher
+            .WriteAsync(tenant, (editor, canceled) => editor.SetFocalPointAsync(id, path, point, conditions, canceled))
+            .WaitAsync(cancellationToken);
+    }
+
     /// <summary>Deletes a tenant's garbage now. No server may be reading its originals.</summary>
     public Task ReleaseGarbageAsync(string tenant) => _garbage.ReleaseAllAsync(tenant, grace: null);
 
@@ -187,6 +208,7 @@ public sealed class OriginalLibrary
     private async Task<bool> IsStoredAsync(
         string tenant, OriginalChange change, StoredOriginal? current, CancellationToken cancellationToken) =>
         change is { MovedFrom: null, Conditions.RewritesIdentical: false } && current?.Sha256 == change.Original!.Sha256
+        && change.GetSuccessor(current)!.FocalPoint == current.FocalPoint
         && await FindDamageAsync(tenant, current, cancellationToken) is null;
 
     // This check only avoids storing a file in vain. The commit evaluates the conditions again.

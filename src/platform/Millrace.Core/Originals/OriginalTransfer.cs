@@ -14,9 +14,7 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
     /// <summary>Moves one original. Returns the reason why it remains in the source, or null.</summary>
     public Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
         MoveAsync(
-            tenant, original,
-            async content => (await target.PutAsync(
-                tenant, OriginalUpload.From(original, original.Path, content), IfAbsent, cancellationToken)).After,
+            tenant, original, content => CopyAsync(tenant, original, content, cancellationToken),
             () => source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken),
             cancellationToken);
 
@@ -53,6 +51,19 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             query = query with { After = page.Next };
         }
         while (query.After is not null);
+    }
+
+    private async Task<StoredOriginal?> CopyAsync(
+        string tenant, StoredOriginal original, byte[] content, CancellationToken cancellationToken)
+    {
+        var upload = OriginalUpload.From(original, original.Path, content);
+        var copy = (await target.PutAsync(tenant, upload, IfAbsent, cancellationToken)).After;
+        if (original.FocalPoint is null || copy?.FocalPoint is not null) return copy;
+
+        // The tenant has uploaded to this path since the bucket came into use. The same file gets its focal point back.
+        var ifSame = new WriteConditions { IfMatch = [original.ETag] };
+        return (await target.SetFocalPointAsync(tenant, original.Path, original.FocalPoint, ifSame, cancellationToken))
+            .After;
     }
 
     private async Task<string?> MoveAsync(

@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Serialization;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Originals;
 
@@ -11,13 +13,28 @@ public sealed record StoredOriginal(
     string Path, Guid Version, long Bytes, string Sha256, string Format, string ContentType, int Width, int Height,
     DateTimeOffset ModifiedAt)
 {
+    private const char FocalPointMark = '@';
+
     /// <summary>A hash of the upload's idempotency key, or null if it had none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; init; }
 
-    /// <summary>A hash of the path from which <see cref="Request"/> moved the file, or null.</summary>
+    /// <summary>
+    /// The stored form of <see cref="MoveSource"/> and <see cref="FocalPoint"/>, such as <c>9f2c@2500,7000</c>. Release
+    /// 0.5 rewrites all originals of a node and drops the properties that it does not know, but it keeps this text.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RequestSource { get; init; }
+
+    /// <summary>A hash of the path from which <see cref="Request"/> moved the file, or null.</summary>
+    [JsonIgnore]
+    public string? MoveSource => RequestSource?.Split(FocalPointMark)[0] is { Length: > 0 } hash ? hash : null;
+
+    /// <summary>The point that crops keep in view, or null. It changes without a new <see cref="Version"/>.</summary>
+    [JsonIgnore]
+    public FocalPoint? FocalPoint => RequestSource?.Split(FocalPointMark, ',') is [_, var x, var y]
+        ? new(int.Parse(x, CultureInfo.InvariantCulture), int.Parse(y, CultureInfo.InvariantCulture))
+        : null;
 
     /// <summary>The <see cref="TrashedOriginal.Id"/> from which this version was restored, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -39,6 +56,13 @@ public sealed record StoredOriginal(
     /// <summary>Returns whether an upload with this idempotency key and content has stored this version.</summary>
     public bool IsResultOf(string? request, string sha256) =>
         request is not null && request == Request && sha256 == Sha256;
+
+    public StoredOriginal WithFocalPoint(FocalPoint? point) => this with
+    {
+        RequestSource = point is var (x, y)
+            ? string.Create(CultureInfo.InvariantCulture, $"{MoveSource}{FocalPointMark}{x},{y}")
+            : MoveSource,
+    };
 }
 
 /// <summary>A probed image to store.</summary>
@@ -52,8 +76,11 @@ public sealed record OriginalUpload(
     /// <inheritdoc cref="StoredOriginal.Request"/>
     public string? Request { get; init; }
 
-    /// <inheritdoc cref="StoredOriginal.RequestSource"/>
-    public string? RequestSource { get; init; }
+    /// <inheritdoc cref="StoredOriginal.MoveSource"/>
+    public string? MoveSource { get; init; }
+
+    /// <summary>The focal point of the original that is copied, or null.</summary>
+    public FocalPoint? FocalPoint { get; init; }
 
     /// <summary>The ID of an entry that leaves the trash in the same commit, or null.</summary>
     public string? RestoredFrom { get; init; }
@@ -66,10 +93,11 @@ public sealed record OriginalUpload(
         new(path, content, original.Format, original.ContentType, original.Width, original.Height)
         {
             Hash = Convert.FromHexString(original.Sha256),
+            FocalPoint = original.FocalPoint,
         };
 
-    internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new(
+    internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new StoredOriginal(
         Path, version, Content.Length, Convert.ToHexStringLower(Hash ?? SHA256.HashData(Content.Span)), Format,
         ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()))
-    { Request = Request, RequestSource = RequestSource, RestoredFrom = RestoredFrom };
+    { Request = Request, RequestSource = MoveSource, RestoredFrom = RestoredFrom }.WithFocalPoint(FocalPoint);
 }

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Transforms;
+
 namespace Millrace.Core.Originals;
 
 /// <summary>The conditions of an upload or a deletion. They are evaluated atomically with the write.</summary>
@@ -51,6 +53,14 @@ public sealed record WriteConditions
         return new(status, current, status == WriteStatus.Written ? wanted : current, storedBytes);
     }
 
+    internal WriteResult EvaluateFocalPoint(StoredOriginal? current, FocalPoint? point, long storedBytes)
+    {
+        if (current is null) return new(WriteStatus.NotFound, null, null, storedBytes);
+        if (!AreMet(current)) return new(WriteStatus.PreconditionFailed, current, current, storedBytes);
+        var status = current.FocalPoint == point ? WriteStatus.Repeated : WriteStatus.Written;
+        return new(status, current, current.WithFocalPoint(point), storedBytes);
+    }
+
     private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? wanted, long storedBytes) =>
         !AreMet(current) ? WriteStatus.PreconditionFailed
         : wanted is null ? (current is null ? WriteStatus.NotFound : WriteStatus.Written)
@@ -71,7 +81,7 @@ public enum WriteStatus
     PreconditionFailed,
     LimitExceeded,
 
-    /// <summary>There is no original to delete or move.</summary>
+    /// <summary>There is no original to delete, move or change.</summary>
     NotFound,
 
     /// <summary>The original already has this content, for example from an earlier attempt.</summary>
