@@ -84,6 +84,7 @@ internal sealed class ConvertEndpoint(
         usage.Call = call;
         problem ??= permit.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Workload));
         if (problem is not null) return problem;
+        call = call with { Transform = SourceResolution.ApplyFocalPoint(call, upload) };
 
         var tag = call.Info is { } info
             ? ResultETag.Compute(upload.SourceHash, info, _options.Build)

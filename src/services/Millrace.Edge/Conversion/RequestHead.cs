@@ -43,9 +43,10 @@ internal sealed class RequestHead(ImageLimits limits, CallerPresets presets)
             return (call, problem);
         }
         var parsing = PresetParser.Parse(query, GetPresets(request.HttpContext));
-        return parsing.Transform is { } transform
-            ? (call with { Transform = transform }, CheckWatermark(transform, media))
-            : (call, WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Refusal!))));
+        if (parsing.Transform is not { } transform)
+            return (call, WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Refusal!))));
+        call = call with { Transform = transform, NamesPosition = parsing.NamesPosition };
+        return (call, CheckWatermark(transform, media));
     }
 
     /// <summary>Validates an info request, whose query string selects the metadata to return.</summary>

@@ -35,6 +35,12 @@ internal static class SourceResolution
         return ToProblem(all) is { } tooLarge ? (call, tooLarge) : ResolveWatermark(call, upload);
     }
 
+    /// <summary>Returns the transform of a resolved context, with the focal point of its source.</summary>
+    public static Transform ApplyFocalPoint(ConversionContext call, Upload upload) =>
+        upload.FocalPoint is { } point && !call.NamesPosition
+            ? point.ApplyTo(call.Transform, ShapeProbe.AddShape(call.Header!, upload.Source.Span))
+            : call.Transform;
+
     private static (ConversionContext, Problem?) ResolveWatermark(ConversionContext call, Upload upload)
     {
         if (!call.Transform.HasImageWatermark())

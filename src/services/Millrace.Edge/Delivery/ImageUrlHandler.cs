@@ -114,10 +114,16 @@ internal sealed class ImageUrlHandler(
     private async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
     {
-        var (original, problem) = await originals.ResolveAsync(
-            request.Owner.Caller, request.Url.Source, cancellationToken);
-        if (problem is not null) return (request, problem);
-        if (original is not null) request = request with { Original = original };
+        // A preview has already selected its original, which can be in the trash.
+        if (request.Original is null)
+        {
+            var (original, problem) = await originals.ResolveAsync(
+                request.Owner.Caller, request.Url.Source, cancellationToken);
+            if (problem is not null) return (request, problem);
+            if (original is not null) request = request with { Original = original };
+        }
+        if (request.Original?.Stored.FocalPoint is { } point)
+            request = request with { Url = request.Url.WithFocalPoint(point) };
         return await watermarks.ResolveAsync(request, cancellationToken);
     }
 }

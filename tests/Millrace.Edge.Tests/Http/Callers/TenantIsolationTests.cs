@@ -23,6 +23,7 @@ public sealed class TenantIsolationTests
     private const string Copy = "/v1/originals:copy";
     private const string Move = "/v1/originals:move";
     private const string DeletePrefix = "/v1/originals:delete-prefix";
+    private const string SetFocalPoint = "/v1/originals:set-focal-point";
     private const string Trash = "/v1/originals:trash";
     private const string Restore = "/v1/originals:restore";
     private const string RestorePrefix = "/v1/originals:restore-prefix";
@@ -64,6 +65,7 @@ public sealed class TenantIsolationTests
         new("GET", Preview, KeyScopes.OriginalsRead, _ => $"{Preview}?path={KeyServer.Original}", IsOwned: true),
         new("POST", Copy, KeyScopes.OriginalsWrite, _ => Copy, IsOwned: true),
         new("POST", Move, KeyScopes.OriginalsWrite, _ => Move, IsOwned: true),
+        new("POST", SetFocalPoint, KeyScopes.OriginalsWrite, _ => SetFocalPoint, IsOwned: true),
         new("POST", DeletePrefix, KeyScopes.OriginalsDelete, _ => DeletePrefix),
         new("DELETE", AnyOriginal, KeyScopes.OriginalsDelete, _ => "/v1/originals/" + KeyServer.Original,
             IsOwned: true),
@@ -253,6 +255,7 @@ public sealed class TenantIsolationTests
             { Route: SignUpload } => Json("""{"path": "new.png"}"""),
             // The owner's move fails because the copy exists, so the original remains for the following calls.
             { Route: Copy or Move } => Json($$"""{"source": "original:///{{KeyServer.Original}}", "path": "copy"}"""),
+            { Route: SetFocalPoint } => Json($$"""{"path": "{{KeyServer.Original}}", "focalPoint": null}"""),
             { Route: DeletePrefix } => Json("""{"prefix": "copy"}"""),
             { Route: Restore } => Json($$"""{"id": "{{await GetTrashedIdAsync(server)}}"}"""),
             { Route: RestorePrefix } => Json("{}"),

@@ -18,8 +18,11 @@ internal sealed record JobDraft
     /// <summary>The watermark, or null if there is none.</summary>
     public DraftImage? Watermark { get; init; }
 
-    /// <summary>The transforms, with their output formats and watermark resolved.</summary>
+    /// <summary>The transforms, with their output formats, watermark and focal point resolved.</summary>
     public required IReadOnlyList<JobTransform> Transforms { get; init; }
+
+    /// <summary>The transforms by which a retry is recognized, even if the focal point has changed since.</summary>
+    public IReadOnlyList<JobTransform>? TransformsWithoutFocalPoint { get; init; }
 
     /// <summary>The webhook destination, or null for no notification.</summary>
     public string? Webhook { get; init; }
@@ -47,7 +50,8 @@ internal sealed record JobDraft
     /// may have changed by the time the request is retried.
     /// </summary>
     public string PayloadHash => JobPayload.Hash(
-        SourceUrl ?? Source.ContentHash, Watermark?.ContentHash, Transforms, Webhook, Keep);
+        SourceUrl ?? Source.ContentHash, Watermark?.ContentHash, TransformsWithoutFocalPoint ?? Transforms, Webhook,
+        Keep);
 
     /// <summary>Creates the job record.</summary>
     /// <param name="now">The time at which the job is accepted.</param>

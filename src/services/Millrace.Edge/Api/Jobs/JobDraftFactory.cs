@@ -27,17 +27,19 @@ internal sealed class JobDraftFactory(
         HttpContext context, JobRequest requested, Upload upload)
     {
         var (call, accept) = (head.CreateContext(context), context.Request.Headers.Accept.ToString());
-        var transforms = new List<JobTransform>();
+        List<JobTransform> transforms = [], withoutFocalPoint = [];
         var source = default(DraftImage);
-        foreach (var (name, transform) in requested.Transforms)
+        foreach (var (name, transform, namesPosition) in requested.Transforms)
         {
             var (resolved, problem) = SourceResolution.Resolve(call with { Transform = transform }, upload, accept);
             problem ??= written.Check(resolved);
             if (problem is not null) return (null, WithTransformName(problem, name, requested));
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
-            if (IsQuarantined(call.Tenant, source, resolved.Transform, upload))
+            var final = SourceResolution.ApplyFocalPoint(resolved with { NamesPosition = namesPosition }, upload);
+            if (IsQuarantined(call.Tenant, source, final, upload))
                 return (null, ConversionProblems.Create(ProblemKinds.Quarantined, source.Header));
-            transforms.Add(new(name, resolved.Transform.ToString()));
+            transforms.Add(new(name, final.ToString()));
+            withoutFocalPoint.Add(new(name, resolved.Transform.ToString()));
         }
         var trace = EdgeActivities.GetTraceParent(context.Request);
         if (!requested.Transforms.Any(each => each.Transform.KeepsDamaged)
@@ -55,6 +57,7 @@ internal sealed class JobDraftFactory(
             SourceName = JobSourceReader.IsUrl(requested.Source) ? requested.Source!.Split('?')[0] : requested.Source,
             Watermark = GetWatermark(upload),
             Transforms = transforms,
+            TransformsWithoutFocalPoint = withoutFocalPoint,
             Webhook = requested.Webhook,
             Keep = requested.Keep!.Value,
             Trace = trace,

@@ -12,7 +12,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// <param name="Webhook">The webhook destination, or null for no notification.</param>
 /// <param name="Keep">The retention period of the source image and results, or null for the default.</param>
 internal sealed record JobRequest(
-    IReadOnlyList<(string Name, Transform Transform)> Transforms, string? Source, string? Webhook, TimeSpan? Keep)
+    IReadOnlyList<RequestedTransform> Transforms, string? Source, string? Webhook, TimeSpan? Keep)
 {
     /// <summary>The maximum length of a webhook destination, in characters.</summary>
     public const int WebhookLengthMax = 2_048;
@@ -125,3 +125,7 @@ internal sealed record JobRequest(
     private static string DecodeValue(string[] pair) =>
         pair.Length == 2 ? Uri.UnescapeDataString(pair[1].Replace('+', ' ')) : "";
 }
+
+/// <summary>One transform of a job request.</summary>
+/// <param name="NamesPosition">See <see cref="TransformParseResult.NamesPosition"/>.</param>
+internal sealed record RequestedTransform(string Name, Transform Transform, bool NamesPosition);

@@ -59,7 +59,7 @@ internal static class JobRequestParser
     /// <summary>Accumulates the fields of a job request during parsing.</summary>
     private sealed class Draft(IReadOnlyDictionary<string, string> presets)
     {
-        private readonly List<(string Name, Transform Transform)> _transforms = [];
+        private readonly List<RequestedTransform> _transforms = [];
         private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
         private string? _source;
         private string? _watermark;
@@ -150,7 +150,7 @@ internal static class JobRequestParser
             if (Parse(value) is not { } parsing)
                 return JobRequest.InvalidField(field, "the value is not a valid transform", TransformAllowed);
             if (parsing.Refusal is { } refusal) return RequestHead.ToProblem(refusal) with { ClosesConnection = true };
-            _transforms.Add((name, parsing.Transform!));
+            _transforms.Add(new(name, parsing.Transform!, parsing.NamesPosition));
             return null;
         }
 

@@ -29,7 +29,7 @@ internal sealed class JobRequestReader(
             ?? Check(context, webhook, keep);
         if (problem is not null) return (null, problem);
         (var call, problem) = head.Read(http, head.CreateContext(context), query);
-        return (new([(JobTransform.DefaultName, call.Transform)], null, webhook, keep), problem);
+        return (new([new(JobTransform.DefaultName, call.Transform, call.NamesPosition)], null, webhook, keep), problem);
     }
 
     /// <summary>Reads the body, and the image that a JSON body names. The caller must dispose the upload.</summary>

@@ -13,6 +13,7 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats.Video;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -128,17 +129,19 @@ internal sealed class JobSourceReader(
         JobSourceReference named, SourceRead read, CancellationToken cancellationToken)
     {
         if (named.Url is { } url) return await fetching.ReadAsync(named.Tenant, url, read, cancellationToken);
-        await using var found = await OpenAsync(named, cancellationToken);
-        return found is null
-            ? new(null, NotFound())
-            : await ImageStreamReader.ReadAsync(found.Content, found.Head.Length, read.Memory, cancellationToken);
+        var (file, focalPoint) = await OpenAsync(named, cancellationToken);
+        await using var found = file;
+        if (found is null) return new(null, NotFound());
+        var image = await ImageStreamReader.ReadAsync(found.Content, found.Head.Length, read.Memory, cancellationToken);
+        image.Upload?.FocalPoint = focalPoint;
+        return image;
     }
 
     private async Task<Problem?> AttachWatermarkAsync(
         Caller caller, string source, Upload image, AdmissionPermit admitted, CancellationToken cancellationToken)
     {
         var problem = Resolve(caller, source, out var named);
-        await using var found = problem is null ? await OpenAsync(named, cancellationToken) : null;
+        await using var found = problem is null ? (await OpenAsync(named, cancellationToken)).File : null;
         if (found is null) return (problem ?? NotFound()) with { Parameter = JobRequest.WatermarkField };
         if (found.Head.Length > admitted.Limits.BytesMax) return HashedBuffer.TooManyBytes(admitted.Limits.BytesMax);
         if (admitted.Reserve(image.Source.Length + found.Head.Length) is { } full) return full;
@@ -148,12 +151,14 @@ internal sealed class JobSourceReader(
         return null;
     }
 
-    private async Task<StoredObject?> OpenAsync(JobSourceReference named, CancellationToken cancellationToken)
+    private async Task<(StoredObject? File, FocalPoint? FocalPoint)> OpenAsync(
+        JobSourceReference named, CancellationToken cancellationToken)
     {
-        if (named.Original is not var (library, path)) return await store.GetAsync(named.Key, null, cancellationToken);
+        if (named.Original is not var (library, path))
+            return (await store.GetAsync(named.Key, null, cancellationToken), null);
         return await library.ResolveAsync(named.Tenant, path, cancellationToken) is { } original
-            ? await library.OpenAsync(named.Tenant, original, null, cancellationToken)
-            : null;
+            ? (await library.OpenAsync(named.Tenant, original, null, cancellationToken), original.FocalPoint)
+            : default;
     }
 
     private Problem? FindInBucket(string tenant, string source, out ObjectKey key)

@@ -10,6 +10,8 @@ internal sealed class JsonFields<T>
     private readonly OrderedDictionary<string, (string Allowed, Func<T, JsonElement, T?> Read)> _fields =
         new(StringComparer.Ordinal);
 
+    private readonly HashSet<string> _nullable = [];
+
     private string Names => string.Join(", ", _fields.Keys);
 
     /// <param name="read">Returns the record with the field, or null if the value is invalid.</param>
@@ -17,6 +19,13 @@ internal sealed class JsonFields<T>
     {
         _fields.Add(name, (allowed, read));
         return this;
+    }
+
+    /// <summary>Adds a field whose null value is passed to <paramref name="read"/> instead of being ignored.</summary>
+    public JsonFields<T> AddNullable(string name, string allowed, Func<T, JsonElement, T?> read)
+    {
+        _nullable.Add(name);
+        return Add(name, allowed, read);
     }
 
     public JsonFields<T> AddText(string name, Func<T, string, T> set) => Add(
@@ -41,8 +50,8 @@ internal sealed class JsonFields<T>
             using var document = JsonDocument.Parse(text);
             foreach (var field in document.RootElement.EnumerateObject())
             {
-                if (field.Value.ValueKind != JsonValueKind.Null && Apply(field, ref request) is { } problem)
-                    return problem;
+                if (field.Value.ValueKind == JsonValueKind.Null && !_nullable.Contains(field.Name)) continue;
+                if (Apply(field, ref request) is { } problem) return problem;
             }
             return null;
         }

@@ -9,7 +9,9 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Originals;
 
-/// <summary>Handles <c>POST /v1/originals:copy</c>, <c>:move</c> and <c>:delete-prefix</c>.</summary>
+/// <summary>
+/// Handles <c>POST /v1/originals:copy</c>, <c>:move</c>, <c>:delete-prefix</c> and <c>:set-focal-point</c>.
+/// </summary>
 internal sealed class OriginalActionsEndpoint(
     OriginalActions actions, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
     AdmissionGate gate)
@@ -32,6 +34,17 @@ internal sealed class OriginalActionsEndpoint(
         return DeletionFields.Read(text, ref prefix) ?? (prefix.Length == 0
             ? OriginalRequest.BadParameter("prefix", "the start of a path, such as shoes/")
             : await writer.DeletePrefixAsync(context, prefix));
+    });
+
+    public Task SetFocalPointAsync(HttpContext context) => actions.HandleAsync(context, async text =>
+    {
+        if (FocalPointRequest.Parse(text, out var request) is { } invalid) return invalid;
+        if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } badHeaders)
+            return badHeaders;
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var fallback = new PathFallback(libraries.Select(caller), caller.Tenant, context.RequestAborted);
+        var path = await fallback.ResolveAsync(request.Path);
+        return await writer.SetFocalPointAsync(context, request with { Path = path }, conditions);
     });
 
     // The conditional headers refer to the new path, as they do in an upload.
@@ -61,7 +74,7 @@ internal sealed class OriginalActionsEndpoint(
         using var admitted = gate.Enter(caller, Lane.Bulk, source.Bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var upload = OriginalUpload.From(source, move.Path, await library.ReadAsync(caller.Tenant, source, aborted));
-        upload = upload with { MovedFrom = source, Request = request, RequestSource = from };
+        upload = upload with { MovedFrom = source, Request = request, MoveSource = from };
         return await writer.PutAsync(context, upload, move.Conditions, claim: null);
     }
 
@@ -69,7 +82,7 @@ internal sealed class OriginalActionsEndpoint(
         HttpContext context, StoredOriginal moved, string? from, bool hasSource)
     {
         // Release 0.4 does not record the source of a move.
-        var isRetry = moved.RequestSource is null ? !hasSource : moved.RequestSource == from;
+        var isRetry = moved.MoveSource is null ? !hasSource : moved.MoveSource == from;
         if (!isRetry) return Problem.Create(ProblemKinds.IdempotencyMismatch);
         await OriginalResponse.SendAsync(context, moved, isNew: false);
         return null;

@@ -73,13 +73,14 @@ internal static class OriginalOperations
         Description = "Also requires the convert scope. A cache miss counts as a conversion.",
         Parameters =
         [
-            Query("path", "The path of the original.", isRequired: true),
+            Query("path", "The path of the original. Required unless there is an id."),
+            Query("id", "The ID of an entry in the trash, instead of a path. Its preview is not cached."),
             Query("size", "small (cropped to 400 × 300 pixels, the default) or large (within 1600 × 1200 pixels)."),
         ],
         Problems =
         [
-            .. KeyProblems, OriginalProblems.BadPath, OriginalProblems.NotFound, ProblemKinds.BudgetExceeded,
-            .. CommonProblems,
+            .. KeyProblems, OriginalProblems.BadPath, OriginalProblems.NotFound, OriginalProblems.NotInTrash,
+            ProblemKinds.BudgetExceeded, .. CommonProblems,
         ],
     };
 
@@ -155,9 +156,32 @@ internal static class OriginalOperations
         Problems = [.. KeyProblems, .. CommonProblems],
     };
 
+    public static Operation SetFocalPoint => new(
+        "setFocalPoint", "Set or remove the point that the crops of an original keep in view",
+        Found(200, "The original, whose ETag is unchanged.") with { Type = typeof(OriginalDto) })
+    {
+        Parameters = DescribeConditions(),
+        Body = document => JsonRequest(document.AddSchema(
+            "SetFocalPointRequest",
+            Object(("path", Text("The path of the original.")), (FocalPointRequest.PointField, DescribeFocalPoint()))
+                .WithRequired("path", FocalPointRequest.PointField))),
+        Problems = [.. LookupProblems, .. CommonProblems],
+    };
+
     public static OpenApiParameter DescribeLimit() => Query(
         "limit", $"Maximum number of entries to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
         + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer());
+
+    private static OpenApiSchema DescribeFocalPoint()
+    {
+        var point = Object(("x", DescribeFraction("width")), ("y", DescribeFraction("height"))).WithRequired("x", "y");
+        point.Type |= JsonSchemaType.Null;
+        point.Description = "The point in the upright image, from its top left corner, or null to remove the point.";
+        return point;
+    }
+
+    private static OpenApiSchema DescribeFraction(string side) =>
+        new() { Type = JsonSchemaType.Number, Description = $"A fraction of the {side}, from 0 to 1." };
 
     private static OpenApiSchema DescribeCopy(string source, params (string, IOpenApiSchema)[] others) => Object(
     [

@@ -63,7 +63,7 @@ internal sealed class OriginalUploader(
         if (problem is not null) return CurlHint.Append(context.Request, problem);
         if (order.Rules.RemoveLocation) upload.RemoveLocation();
         var request = OriginalRequest.HashIdempotencyKey(context.Request);
-        var original = Describe(order.Path, upload, header!) with { Request = request };
+        var original = Describe(order.Path, upload, header!) with { Request = request, FocalPoint = upload.FocalPoint };
         return await writer.PutAsync(context, original, order.Conditions, order.Claim);
     }
 

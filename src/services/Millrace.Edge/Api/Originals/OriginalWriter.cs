@@ -12,8 +12,8 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Originals;
 
 /// <summary>
-/// Stores or deletes one of the caller's originals and responds, or returns an error. A write is not canceled if the
-/// client disconnects, so that its purge and its log entry are not lost.
+/// Stores, changes or deletes one of the caller's originals and responds, or returns an error. A write is not canceled
+/// if the client disconnects, so that its purge and its log entry are not lost.
 /// </summary>
 internal sealed partial class OriginalWriter(
     OriginalLibraries libraries, OriginalPurger purger, IOptions<OriginalsOptions> options,
@@ -50,6 +50,19 @@ internal sealed partial class OriginalWriter(
         if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
         var isInUse = result.Status == WriteStatus.PreconditionFailed;
         return (result, isInUse ? OriginalResponse.PathInUse : OriginalResponse.ToProblem(result, limits));
+    }
+
+    // The cache key of a crop contains the focal point, so nothing has to be purged.
+    public async Task<Problem?> SetFocalPointAsync(
+        HttpContext context, FocalPointRequest request, WriteConditions conditions)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        conditions = AddLimits(conditions, caller);
+        var result = await libraries.Select(caller)
+            .SetFocalPointAsync(caller.Tenant, request.Path, request.Point, conditions, CancellationToken.None);
+        if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
+        await OriginalResponse.SendAsync(context, result.After!, isNew: false);
+        return null;
     }
 
     public async Task<Problem?> DeleteAsync(HttpContext context, string path, WriteConditions conditions)

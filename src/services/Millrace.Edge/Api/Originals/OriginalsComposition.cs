@@ -65,7 +65,12 @@ public static class OriginalsComposition
         routes.Map("POST", SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
             .Requires(KeyScopes.OriginalsWrite);
         routes.Map("PUT", SignedUploadEndpoint.Path, OriginalOperations.PutSigned, signed.HandleAsync).AllowAnonymous();
-        var actions = services.GetRequiredService<OriginalActionsEndpoint>();
+        MapActions(routes, services.GetRequiredService<OriginalActionsEndpoint>());
+        MapTrash(routes, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
+    }
+
+    private static void MapActions(IEndpointRouteBuilder routes, OriginalActionsEndpoint actions)
+    {
         routes.Map("POST", OriginalRequest.Path + ":copy", OriginalOperations.Copy, actions.CopyAsync)
             .Requires(KeyScopes.OriginalsWrite);
         routes.Map("POST", OriginalRequest.Path + ":move", OriginalOperations.Move, actions.MoveAsync)
@@ -73,7 +78,9 @@ public static class OriginalsComposition
         routes.Map(
             "POST", OriginalRequest.Path + ":delete-prefix", OriginalOperations.DeletePrefix, actions.DeletePrefixAsync)
             .Requires(KeyScopes.OriginalsDelete);
-        MapTrash(routes, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
+        routes.Map(
+            "POST", OriginalRequest.Path + ":set-focal-point", OriginalOperations.SetFocalPoint,
+            actions.SetFocalPointAsync).Requires(KeyScopes.OriginalsWrite);
     }
 
     private static void MapTrash(IEndpointRouteBuilder routes, TrashEndpoint trash, RestoreEndpoint restore)

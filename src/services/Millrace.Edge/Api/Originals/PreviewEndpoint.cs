@@ -31,21 +31,54 @@ internal sealed class PreviewEndpoint(
 
     private async Task<Problem?> ServeAsync(HttpContext context)
     {
-        var (caller, path) = (AuthenticatedCaller.From(context).Caller, context.Request.Query["path"].ToString());
-        if ((CallerGate.Check(context, KeyScopes.Convert) ?? OriginalRequest.CheckPath(path)) is { } problem)
-            return problem;
-        if (!Sizes.TryGetValue((string?)context.Request.Query["size"] ?? "small", out var transform))
+        if (CallerGate.Check(context, KeyScopes.Convert) is { } forbidden) return forbidden;
+        var (caller, query) = (AuthenticatedCaller.From(context).Caller, context.Request.Query);
+        if (!Sizes.TryGetValue((string?)query["size"] ?? "small", out var transform))
             return OriginalRequest.BadParameter("size", "small or large");
-
-        // This read also refreshes the version that image URLs use, which can lag behind a write on another edge.
-        var original = await libraries.Select(caller).ResolveAsync(caller.Tenant, path, context.RequestAborted);
-        if (original is null) return Problem.Create(OriginalProblems.NotFound);
+        var library = libraries.Select(caller);
+        var isTrashed = query.ContainsKey("id");
+        var (original, problem) = isTrashed
+            ? await FindInTrashAsync(library, caller.Tenant, query, context.RequestAborted)
+            : await FindAsync(library, caller.Tenant, query["path"].ToString(), context.RequestAborted);
+        if (original is null) return problem;
         var owner = new OwnerPolicy(
             caller, new SigningPolicy([], UrlSignature.BytesMax), ImageUrlRules.Default,
             SourcePolicy.ForTenant([], null), PlanErrors.GetEffectiveLimits(limits, caller.Limits), Fallback: null);
-        var url = new ImageUrl { Source = original.Source, Transform = transform, Format = ImageFormat.Webp };
-        var request = new ImageRequest(owner, url, Accept: "", Vary: "") { IsPrivate = true };
+        var url = new ImageUrl
+        {
+            Source = original.Source,
+            Transform = transform,
+            Format = ImageFormat.Webp,
+            // The deletion has purged the file's results, and no purge follows when the file leaves the trash.
+            BypassesCache = isTrashed,
+        };
+        var request = new ImageRequest(owner, url, Accept: "", Vary: "")
+        {
+            IsPrivate = true,
+            Original = new(library, caller.Tenant, original),
+        };
         await images.RespondAsync(context, new(request, CacheKey.Compute(request)));
         return null;
+    }
+
+    // This read also refreshes the version that image URLs use, which can lag behind a write on another edge.
+    private static async Task<(StoredOriginal?, Problem?)> FindAsync(
+        OriginalLibrary library, string tenant, string path, CancellationToken cancellationToken)
+    {
+        if (OriginalRequest.CheckPath(path) is { } invalid) return (null, invalid);
+        var original = await library.ResolveAsync(tenant, path, cancellationToken);
+        return (original, original is null ? Problem.Create(OriginalProblems.NotFound) : null);
+    }
+
+    private static async Task<(StoredOriginal?, Problem?)> FindInTrashAsync(
+        OriginalLibrary library, string tenant, IQueryCollection query, CancellationToken cancellationToken)
+    {
+        var id = query["id"].ToString();
+        if (!TrashedOriginal.IsId(id) || query.ContainsKey("path"))
+            return (null, OriginalRequest.BadParameter("id", "the ID of an entry in the trash, without a path"));
+        var page = await library.Trash.ListAsync(tenant, new() { Id = id }, cancellationToken);
+        return page.Entries is [var entry]
+            ? (entry.Original, null)
+            : (null, Problem.Create(OriginalProblems.NotInTrash));
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Millrace.Imaging.Privacy;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Http.Uploads;
 
@@ -27,6 +28,9 @@ internal sealed class Upload : IDisposable
 
     /// <summary>The SHA-256 hash of <see cref="Source"/>.</summary>
     public byte[] SourceHash { get; private set; }
+
+    /// <summary>The focal point of the stored original that the source was read from, or null.</summary>
+    public FocalPoint? FocalPoint { get; set; }
 
     /// <summary>The watermark image data, or an empty buffer if there is no watermark.</summary>
     public ReadOnlyMemory<byte> Watermark => _attachedWatermark ?? _watermark?.Bytes ?? default;
