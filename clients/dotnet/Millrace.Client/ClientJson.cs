@@ -18,6 +18,7 @@ namespace Millrace.Client;
 [JsonSerializable(typeof(SignUploadDto))]
 [JsonSerializable(typeof(UploadUrl))]
 [JsonSerializable(typeof(CopyDto))]
+[JsonSerializable(typeof(SetFocalPointDto))]
 [JsonSerializable(typeof(PrefixDto))]
 [JsonSerializable(typeof(DeletionDto))]
 [JsonSerializable(typeof(TrashRequestDto))]
@@ -46,6 +47,9 @@ internal sealed record OriginalPageDto(
     IReadOnlyList<Original> Originals, string? Next = null, IReadOnlyList<string>? Folders = null);
 
 internal sealed record CopyDto(string Source, string Path, bool Overwrite, bool? RemoveLocation);
+
+internal sealed record SetFocalPointDto(
+    string Path, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] FocalPoint? FocalPoint);
 
 internal sealed record PrefixDto(string Prefix);
 

@@ -32,4 +32,8 @@ public sealed record Original
 
     /// <summary>When the original was last uploaded.</summary>
     public DateTimeOffset ModifiedAt { get; init; }
+
+    /// <summary>The point that crops keep in view, or null if the original has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FocalPoint? FocalPoint { get; init; }
 }

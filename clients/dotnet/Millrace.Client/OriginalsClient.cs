@@ -57,6 +57,21 @@ public sealed partial class OriginalsClient
         string from, string to, bool overwrite = false, CancellationToken cancellationToken = default) =>
         PostAsync("move", SourcePrefix + from, to, new() { Overwrite = overwrite }, cancellationToken);
 
+    /// <summary>Sets the point that crops keep in view unless they name a gravity or a rectangle.</summary>
+    /// <param name="path">The path of the original.</param>
+    /// <param name="point">The point, or null to remove it. Uploading different bytes also removes it.</param>
+    /// <param name="ifMatch">The <see cref="Original.ETag"/> that the original must still have, or null.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    public Task<Original> SetFocalPointAsync(
+        string path, FocalPoint? point, string? ifMatch = null, CancellationToken cancellationToken = default) =>
+        _transport.GetJsonAsync(() =>
+        {
+            var request = ClientJson.CreatePost(
+                $"{OriginalsPath}:set-focal-point", new(path, point), ClientJson.Default.SetFocalPointDto);
+            if (ifMatch is not null) request.Headers.Add("If-Match", ifMatch);
+            return request;
+        }, ClientJson.Default.Original, isRepeatable: true, cancellationToken);
+
     /// <summary>Returns the original that has a path, or null if there is none.</summary>
     public async Task<Original?> FindAsync(string path, CancellationToken cancellationToken = default)
     {

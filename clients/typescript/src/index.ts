@@ -4,7 +4,7 @@ export { MillraceError, type Problem } from "./errors.js";
 export { type ImageHost, ImageUrlBuilder, type ImageUrlOptions } from "./image-urls.js";
 export type { Job, JobRequest, JobResult, Jobs } from "./jobs.js";
 export type { CopyOptions, FolderEntry, MoveOptions, Original, Originals } from "./originals.js";
-export type { UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";
+export type { FocalPoint, FocalPointOptions, UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";
 export { uploadToUrl } from "./originals.js";
 export type { RetryOptions } from "./retries.js";
 export type { Transform } from "./transform.js";

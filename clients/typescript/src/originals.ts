@@ -22,6 +22,19 @@ export interface Original {
   width: number;
   height: number;
   modifiedAt: string;
+  /** The point that crops keep in view, if the original has one. */
+  focalPoint?: FocalPoint;
+}
+
+/** Fractions from 0 to 1 of the upright image, from its top left corner. The server keeps four decimal places. */
+export interface FocalPoint {
+  x: number;
+  y: number;
+}
+
+export interface FocalPointOptions extends RequestOptions {
+  /** Changes the point only if the original still has this entity tag. */
+  ifMatch?: string | undefined;
 }
 
 /** If a condition is not met, the upload fails with the code `precondition-failed`. */
@@ -125,6 +138,16 @@ export class Originals {
   /** Renames an original atomically. The URLs of its old path stop working. */
   move(from: string, to: string, options: MoveOptions = {}): Promise<Original> {
     return this.#post("move", sourcePrefix + from, to, options);
+  }
+
+  /**
+   * Sets the point that crops keep in view unless they name a gravity or a rectangle. Null removes the point, and so
+   * does an upload of different bytes.
+   */
+  async setFocalPoint(path: string, focalPoint: FocalPoint | null, options: FocalPointOptions = {}): Promise<Original> {
+    const headers: Record<string, string> = options.ifMatch === undefined ? {} : { "If-Match": options.ifMatch };
+    const request = { method: "POST", headers, body: JSON.stringify({ path, focalPoint }), signal: options.signal };
+    return readJson<Original>(await this.#transport.send("v1/originals:set-focal-point", request, true), "source");
   }
 
   /** Returns the original that has a path, or undefined if there is none. */

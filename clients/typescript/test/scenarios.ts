@@ -50,6 +50,10 @@ async function storeOriginals(): Promise<string> {
   report("copy", (await client.originals.copy(path, "c/d/e.jpg")).etag === original.etag);
   report("copy again", await failure(client.originals.copy(path, "c/d/e.jpg")));
   await client.originals.copy(path, "c/f.jpg");
+  const focused = await client.originals.setFocalPoint("c/f.jpg", { x: 0.25, y: 1 }, { ifMatch: original.etag });
+  report("focal point", focused.focalPoint?.x, focused.focalPoint?.y);
+  report("stale focal point", await failure(client.originals.setFocalPoint("c/f.jpg", null, { ifMatch: '"old"' })));
+  report("no focal point", (await client.originals.setFocalPoint("c/f.jpg", null)).focalPoint === undefined);
   report("move", (await client.originals.move("c/f.jpg", "c/g%.jpg")).source);
   report("from URL", await failure(client.originals.uploadFromUrl("c/h.jpg", "https://example.com/a.jpg")));
   for await (const item of client.originals.listFolder("c")) report("folder", item.path, !item.original);

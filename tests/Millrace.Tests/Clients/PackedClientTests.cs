@@ -45,6 +45,9 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
         list: a b/é%41+#?&.jpg
         copy: true
         copy again: 412 precondition-failed
+        focal point: 0.25 1
+        stale focal point: 412 precondition-failed
+        no focal point: true
         move: original:///c/g%.jpg
         from URL: 403 source-refused source
         folder: c/d/ true

@@ -76,6 +76,10 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         Report("copy", (await originals.CopyAsync(Path, "c/d/e.jpg")).ETag == original.ETag);
         Report("copy again", await GetFailureAsync(originals.CopyAsync(Path, "c/d/e.jpg")));
         await originals.CopyAsync(Path, "c/f.jpg");
+        var point = (await originals.SetFocalPointAsync("c/f.jpg", new(0.25, 1), original.ETag)).FocalPoint!;
+        Report("focal point", FormattableString.Invariant($"{point.X} {point.Y}"));
+        Report("stale focal point", await GetFailureAsync(originals.SetFocalPointAsync("c/f.jpg", null, "\"old\"")));
+        Report("no focal point", (await originals.SetFocalPointAsync("c/f.jpg", null)).FocalPoint is null);
         Report("move", (await originals.MoveAsync("c/f.jpg", "c/g%.jpg")).Source);
         var remote = new Uri("https://example.com/a.jpg");
         Report("from URL", await GetFailureAsync(originals.UploadFromUrlAsync("c/h.jpg", remote)));

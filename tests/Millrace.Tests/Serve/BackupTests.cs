@@ -51,6 +51,25 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task FocalPoint_ThatWasSetAfterTheLastBackup_IsInTheNextOne()
+    {
+        await using var server = Serve("data");
+        using var client = await KeyedClient.ConnectAsync(server);
+        await PutAsync(client, 7);
+        await RunAsync(0, "backup", "data");
+        var body = new { path = "7", focalPoint = new { x = 0.25, y = 0.5 } };
+        (await client.PostAsJsonAsync("/v1/originals:set-focal-point", body, Cancel)).Dispose();
+
+        await RunAsync(0, "backup", "data");
+
+        await RunAsync(0, "restore", "restored");
+        await using var restored = Serve("restored");
+        using var reader = await ServiceProcess.ConnectAsync(restored);
+        reader.DefaultRequestHeaders.Authorization = client.DefaultRequestHeaders.Authorization;
+        Assert.Equal(0.25, (double?)(await GetAsync(reader, "/v1/originals"))["originals"]![0]!["focalPoint"]?["x"]);
+    }
+
+    [Fact]
     public async Task Damage_InTheServerOrTheBackup_IsReported()
     {
         await using var server = Serve("data");

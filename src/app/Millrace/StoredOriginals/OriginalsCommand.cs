@@ -49,6 +49,7 @@ internal static class OriginalsCommand
         DeleteCommand.Create(),
         CopyCommands.CreateCopy(),
         CopyCommands.CreateRename(),
+        FocusCommand.Create(),
         ImportCommand.Create(),
         ExportCommand.Create(),
         TrashCommand.Create(),
@@ -56,6 +57,9 @@ internal static class OriginalsCommand
         ListSetting.Directories.CreateCommand(
             "directories", "Manages the directories in the operator's storage from which tenants may load images."),
     };
+
+    public static JsonNode ToJson(Original original) =>
+        JsonSerializer.SerializeToNode(original, JsonSerializerOptions.Web)!;
 
     private static async Task<int> ListAsync(OriginalsConnection call)
     {
@@ -141,7 +145,4 @@ internal static class OriginalsCommand
         await ImageFile.WriteAsync(call.Parsed.GetRequiredValue(Output), bytes, call.Cancel);
         return ExitCode.Done;
     }
-
-    private static JsonNode ToJson(Original original) =>
-        JsonSerializer.SerializeToNode(original, JsonSerializerOptions.Web)!;
 }
