@@ -88,7 +88,7 @@ internal static class RequestExplanation
     {
         if (expires is not { } end) yield break;
         var isOver = end <= time.GetUtcNow();
-        yield return new("expires", $"{end:u}{(isOver ? " (expired; the URL is rejected)" : "")}", isOver);
+        yield return new("expires", isOver ? $"rejected: the URL expired at {end:u}" : $"{end:u}", isOver);
     }
 
     private static string JoinNames(IEnumerable<ImageFormat> formats) =>

@@ -16,6 +16,8 @@ internal static class TransformText
         ("video-second", $"Uses the frame at {Value} s of a video."),
         ("trim", "Removes a uniform border."),
         ("crop", $"Cuts out an area of {Value}."),
+        ("crop-ratio", $"Gives that area an aspect ratio of {Value}."),
+        ("crop-gravity", $"Takes that area from {Value}."),
         ("rotate", $"Rotates the image by {Value}° clockwise."),
         ("flip", $"Mirrors the image ({Value})."),
     ];
@@ -31,9 +33,12 @@ internal static class TransformText
         ("pixelate", $"Pixelates in blocks of {Value} pixels."),
         ("grayscale", "Removes the colors."),
         ("extend", "Pads a smaller image to the requested size."),
+        ("extend-ratio", "Pads the image to the requested aspect ratio."),
+        ("extend-gravity", $"Aligns the image in its padding to {Value}."),
         ("padding", $"Adds {Value} pixels of padding."),
         ("background", $"Uses the background color {Value}."),
         ("watermark", "Adds a watermark."),
+        ("watermark-gravity", $"Places the watermark at {Value}."),
         ("quality", $"Encodes at quality {Value}."),
         ("max-bytes", $"Lowers the quality to stay within {Value} bytes."),
         ("metadata", $"Keeps {Value}."),
@@ -119,11 +124,17 @@ internal static class TransformText
     {
         ("crop", [var width, var height]) => $"{width} × {height}",
         ("crop", [var x, var y, var width, var height]) => $"{width} × {height} at {x}, {y}",
-        ("gravity", [var x, var y]) => $"the point {x} from the left and {y} from the top",
-        ("gravity", [var name, var x, var y]) => $"{DescribePosition(name)}, offset by {x}, {y}",
-        ("gravity", _) => DescribePosition(value),
+        (_, var parts) when parameter.EndsWith("gravity", StringComparison.Ordinal) => DescribeGravity(parts),
         ("metadata", _) => value == "copyright" ? "the copyright notice" : "the metadata",
         _ => value,
+    };
+
+    private static string DescribeGravity(string[] parts) => parts switch
+    {
+        [var x, var y] => $"the point {x} from the left and {y} from the top",
+        [var name, var x, var y] => $"{DescribePosition(name)}, offset by {x}, {y}",
+        [var left, var top, var x, var y] => $"{DescribeGravity([left, top])}, offset by {x}, {y}",
+        _ => DescribePosition(parts[0]),
     };
 
     private static string DescribePosition(string name) => "the " + string.Join(' ', name.Split('-').Select(
