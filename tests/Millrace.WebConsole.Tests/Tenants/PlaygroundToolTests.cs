@@ -89,6 +89,44 @@ public sealed class PlaygroundToolTests(ConsoleFixture console)
         await Expect(page.Field("Query string")).Not.ToHaveValueAsync(new Regex("crop="));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(int.MaxValue)]
+    public async Task CropPreview_ThatFails_IsRetried(int failures)
+    {
+        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, Playground);
+        var (page, remaining) = (tab.Page, failures);
+        await page.RouteAsync(
+            new Regex("sources:convert.*width=1400"),
+            route => remaining-- > 0 ? route.FulfillAsync(new() { Status = 503 }) : route.ContinueAsync());
+
+        await page.Button("Crop").ClickAsync();
+        if (failures > 1)
+        {
+            await Expect(page.Locator(".edit [role=alert]")).ToContainTextAsync("503");
+            await tab.ScreenshotAsync("crop-failed");
+            remaining = 0;
+            await page.Button("Retry").ClickAsync();
+        }
+
+        await Expect(page.Locator(".mark")).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task Result_ThatFails_CanBeRetried()
+    {
+        await using var tab = await console.OpenAsync(await console.GetOpenServerAsync(), null, Playground);
+        var page = tab.Page;
+        await page.RouteAsync(
+            new Regex("sources:convert.*width=123"), route => route.FulfillAsync(new() { Status = 503 }),
+            new() { Times = 1 });
+        await page.Field("Query string").FillAsync("width=123");
+
+        await page.Button("Retry").ClickAsync();
+
+        await Expect(page.GetByTestId("after")).ToContainTextAsync("123 × 82");
+    }
+
     [Fact]
     public async Task Input_DuringAConnectionReset_IsAppliedAfterIt()
     {
@@ -132,5 +170,32 @@ public sealed class PlaygroundToolTests(ConsoleFixture console)
         await Expect(meanings.First).ToHaveTextAsync("Explained");
         await Expect(page.GetByTestId("url-result")).ToContainTextAsync(new Regex("300 × 200.*bottom right"));
         Assert.DoesNotMatch("GRAVITY|2000", string.Concat(await meanings.AllTextContentsAsync()));
+    }
+
+    [Fact]
+    public async Task Explanation_SaysRejectedOnce_AndDescribesACropInWords()
+    {
+        var server = await console.GetServerAsync();
+        var tenant = await server.CreateTenantAsync("Plain words");
+        await using var tab = await console.OpenAsync(server, tenant.Key, "playground");
+        var page = tab.Page;
+        var panel = page.Locator(".panel", new() { Has = page.GetByTestId("verdict") });
+
+        await ExplainAsync("c:300:200:nowe:10:20/rs:fill:100:100/exp:1");
+        await Expect(page.GetByTestId("url-result")).ToContainTextAsync("top left, offset by 10, 20");
+        await tab.ScreenshotAsync("explain-crop");
+        Assert.DoesNotContain("crop-gravity", await panel.InnerTextAsync(), StringComparison.Ordinal);
+        Assert.Equal(1, Regex.Count(await panel.InnerTextAsync(), "rejected"));
+
+        await ExplainAsync("w:wide");
+        await Expect(page.GetByTestId("url-parts")).ToContainTextAsync("w:wide");
+        Assert.Equal(1, Regex.Count(await panel.InnerTextAsync(), "rejected"));
+        await tab.CheckAsync();
+
+        async Task ExplainAsync(string options)
+        {
+            await page.Field("Image URL").FillAsync($"/t/{tenant.Id}/x/{options}/plain/original:///a.jpg");
+            await page.Button("Explain").ClickAsync();
+        }
     }
 }

@@ -37,6 +37,30 @@ public sealed class TrashTests(ConsoleFixture console)
     }
 
     [Fact]
+    public async Task Library_OnAPhone_StartsWithThePhotosAndKeepsUndoInView()
+    {
+        string[] paths = [.. Enumerable.Range(10, 12).Select(number => $"{number}.jpg")];
+        using var shop = await Shop.CreateAsync(console, "Phone", paths);
+        await using var tab = await shop.OpenAsync("originals");
+        var page = tab.Page;
+        await page.SetViewportSizeAsync(375, 812);
+        var firstPhoto = (await page.Locator(".tile").First.BoundingBoxAsync())!;
+
+        await page.GetByLabel("Select 21.jpg").CheckAsync();
+        await page.Button("Delete").ClickAsync();
+        await page.AnswerAsync("Delete");
+
+        await Expect(page.Locator(".tile")).ToHaveCountAsync(11);
+        await Expect(page.GetByTestId("undo")).ToContainTextAsync("Deleted “21.jpg”.");
+        await Expect(page.GetByTestId("undo")).ToBeInViewportAsync(new() { Ratio = 1 });
+        await page.EvaluateAsync("scrollTo(0, 0)");
+        await Expect(page.GetByTestId("undo")).ToBeInViewportAsync(new() { Ratio = 1 });
+        Assert.InRange(firstPhoto.Y, 0, 812 * 0.4);
+        await tab.CheckAsync();
+        await tab.ScreenshotAsync("library-undo");
+    }
+
+    [Fact]
     public async Task Trash_IsFilteredRestoredAndEmptied()
     {
         string[] paths = ["<b>logo.jpg", "shoes-archive/old.jpg", "shoes/blue.jpg", "shoes/red.jpg"];

@@ -54,6 +54,10 @@ public sealed class ApiConnection
     public Task PostAsync(string path, object? body, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, path, ToJson(body), cancellationToken);
 
+    public Task<ApiResponse> PostIfMatchAsync(
+        string path, object body, string etag, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Post, path, ToJson(body), cancellationToken, ("If-Match", etag));
+
     public Task DeleteAsync(string path, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Delete, path, null, cancellationToken);
 

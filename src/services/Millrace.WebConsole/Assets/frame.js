@@ -1,4 +1,4 @@
-// Moves and resizes the playground's crop area and focus point. All lengths are fractions of the image's sides.
+// Moves and resizes a crop area or a focal point. All lengths are fractions of the image's sides.
 /* global Element, HTMLElement, addEventListener, document */
 import { report } from "./files.js";
 import { clamp, track } from "./viewer.js";

@@ -45,6 +45,22 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     public async Task<OriginalDto> CopyAsync(string source, string path) => await _requests.PostAsync<OriginalDto>(
         "copy", new { source, path = (await FindAsync(path))?.Path ?? OriginalPath.Normalize(path) });
 
+    /// <summary>Sets or removes a focal point, unless the file has been replaced since it was listed.</summary>
+    public async Task SetFocalPointAsync(OriginalDto original, FocalPointDto? point)
+    {
+        // Unlike a property, an entry of a dictionary is sent even if it is null.
+        var body = new Dictionary<string, object?> { ["path"] = original.Path, ["focalPoint"] = point };
+        try
+        {
+            await _requests.PostIfMatchAsync("set-focal-point", body, original.Etag);
+        }
+        catch (ApiException error) when (error.Code == "precondition-failed")
+        {
+            throw new ApiException(
+                error.Status, error.Code, "The image was replaced in the meantime. Choose the point again.", error);
+        }
+    }
+
     /// <summary>Gives originals and folders new paths. A path in use fails only after the other moves.</summary>
     public async Task MoveAsync(IEnumerable<(string From, string To)> moves)
     {

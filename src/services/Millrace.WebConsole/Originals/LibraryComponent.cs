@@ -65,7 +65,11 @@ public abstract class LibraryComponent : ConsoleComponent
 
         // A deletion that fails can still have affected some of the originals.
         var isComplete = await RunAsync(() => Library.DeleteAsync(paths));
-        if ((await trash.ListAsync(new() { Since = since }, 1)).Entries is not [var newest]) return;
+        if ((await trash.ListAsync(new() { Since = since }, 1)).Entries is not [var newest])
+        {
+            if (isComplete) Snackbar.Add($"Deleted {subject}. The trash has nothing to restore.", Severity.Success);
+            return;
+        }
         Undo.Last = new(
             isComplete ? $"Deleted {subject}." : "Some of the originals were deleted.",
             [.. paths.Select(path => new TrashFilter { Prefix = path, Since = since, Until = newest.DeletedAt })],

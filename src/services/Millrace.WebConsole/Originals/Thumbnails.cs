@@ -7,8 +7,8 @@ using Millrace.WebConsole.Layout;
 namespace Millrace.WebConsole.Originals;
 
 /// <summary>
-/// Serves previews of originals with the session's API key, so they need no signing pair. The URL contains the hash of
-/// the original, so a browser requests each preview only once. Thread-safe.
+/// Serves previews of originals with the session's API key, so they need no signing pair. The URL contains the version
+/// of the original, so a browser requests each preview only once. Thread-safe.
 /// </summary>
 internal sealed class Thumbnails(ApiForwarder forwarder) : IDisposable
 {
@@ -19,17 +19,27 @@ internal sealed class Thumbnails(ApiForwarder forwarder) : IDisposable
         tenant => RateLimitPartition.GetConcurrencyLimiter(tenant, _ => new() { PermitLimit = 2, QueueLimit = 200 }));
 
     /// <summary>Returns the relative URL of a preview. A key that may not convert gets the stored file.</summary>
-    public static string GetUrl(ConsoleSession session, OriginalDto original, bool isLarge = false) =>
-        session.HasScope("convert")
-            ? $"{SiteMap.ThumbnailsPath[1..]}/{original.Sha256}?path={Uri.EscapeDataString(original.Path)}"
-                + $"&size={(isLarge ? "large" : "small")}&format={original.Format}"
-            : $"_api/{OriginalPaths.GetApiPath(original.Path)}#{original.Sha256}";
+    public static string GetUrl(ConsoleSession session, OriginalDto original, bool isLarge = false)
+    {
+        if (!session.HasScope("convert")) return $"_api/{OriginalPaths.GetApiPath(original.Path)}#{original.Sha256}";
+
+        // The large preview is not cropped, so the focal point does not affect it.
+        var (size, version) = isLarge ? ("large", original.Sha256) : ("small", original.GetVersion());
+        return $"{SiteMap.ThumbnailsPath[1..]}/{version}?path={Uri.EscapeDataString(original.Path)}"
+            + $"&size={size}&format={original.Format}";
+    }
+
+    /// <summary>Returns the relative URL of a trashed file's thumbnail, or null if the key may not convert.</summary>
+    public static string? GetUrl(ConsoleSession session, TrashEntryDto entry) => session.HasScope("convert")
+        ? $"{SiteMap.ThumbnailsPath[1..]}/{entry.Original.GetVersion()}?id={entry.Id}&size=small"
+        : null;
 
     public async Task ServeAsync(HttpContext context)
     {
         var (query, tenant) = (context.Request.Query, ((Visitor)context.User).User?.Tenant?.Id ?? "");
         var (path, size) = (query["path"].ToString(), query["size"].ToString());
-        var target = $"v1/originals:preview?path={Uri.EscapeDataString(path)}&size={Uri.EscapeDataString(size)}";
+        var (name, value) = query.ContainsKey("id") ? ("id", query["id"].ToString()) : ("path", path);
+        var target = $"v1/originals:preview?{name}={Uri.EscapeDataString(value)}&size={Uri.EscapeDataString(size)}";
 
         // The browser scales the stored file if the budget is used up, or if the edge runs release 0.4.
         var stored = BrowserFormats.Contains(query["format"].ToString()) && OriginalPath.Check(path) is null

@@ -30,23 +30,27 @@ public sealed partial class Comparison
     /// <summary>Called with the new query when the user selects a format, a crop area or a focus point.</summary>
     [Parameter] public EventCallback<TransformQuery> OnChoose { get; set; }
 
-    protected override async Task OnParametersSetAsync()
-    {
-        if (Query == _converted) return;
-        var (run, isFirst) = (++_run, _converted is null);
-        (_converted, _isRunning) = (Query, Query.Parse().Refusal is null);
-        if (!_isRunning) return;
-        if (!isFirst) await Task.Delay(TypingPause, Time, Closing);
-        if (run == _run) await LoadAsync(Query, run);
-        if (run == _run) _isRunning = false;
-    }
+    protected override Task OnParametersSetAsync() =>
+        Query == _converted ? Task.CompletedTask : StartAsync(pauses: _converted is not null);
 
     private static string FormatTime(BrowserImage image) =>
         image.Milliseconds is { } time ? Format.Duration(TimeSpan.FromMilliseconds(time)) : "–";
 
-    private static string GetKey(TransformQuery query) => query.Parse().Transform?.ToString() ?? "invalid";
+    // The canonical transform omits gravity=center, which overrides an original's focal point.
+    private static string GetKey(TransformQuery query) =>
+        query.Parse() is { Transform: { } transform } parsed ? $"{transform} {parsed.NamesPosition}" : "invalid";
 
     private Outcome<BrowserImage>? Find(TransformQuery query) => _outcomes.GetValueOrDefault(GetKey(query));
+
+    private async Task StartAsync(bool pauses)
+    {
+        var run = ++_run;
+        (_converted, _isRunning) = (Query, Query.Parse().Refusal is null);
+        if (!_isRunning) return;
+        if (pauses) await Task.Delay(TypingPause, Time, Closing);
+        if (run == _run) await LoadAsync(Query, run);
+        if (run == _run) _isRunning = false;
+    }
 
     private async Task LoadAsync(TransformQuery query, int run)
     {

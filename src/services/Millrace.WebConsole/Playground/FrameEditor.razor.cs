@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Components;
+using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.WebConsole.Playground;
@@ -7,6 +8,9 @@ namespace Millrace.WebConsole.Playground;
 /// <summary>Sets the crop area or the focus point. Areas are X, Y, width and height as fractions.</summary>
 public sealed partial class FrameEditor
 {
+    private const int AttemptsMax = 3;
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly string[] Ratios = ["Free", "1:1", "4:3", "3:2", "16:9", "4:5", "9:16"];
     private static readonly string[] Handles = ["n", "e", "s", "w", "ne", "se", "sw", "nw"];
 
@@ -47,10 +51,7 @@ public sealed partial class FrameEditor
             .With("width", "1400").With("height", "1400").With("format", "webp").With("frames", "1");
         if (query == _previewed || query.Parse().Refusal is not null) return;
         _previewed = query;
-        var preview = await ConvertAsync(Photo, query);
-        if (query != _previewed) return;
-        _preview = preview;
-        ReleaseExcept(preview.Value?.PreviewUrl);
+        await LoadAsync(query);
     }
 
     private static string ToText(double number) => number.ToString("0.#####", CultureInfo.InvariantCulture);
@@ -67,15 +68,45 @@ public sealed partial class FrameEditor
             && double.IsFinite(number) ? number : -1).Where(number => number >= 0),
     ];
 
+    private async Task LoadAsync(TransformQuery query)
+    {
+        var preview = await ConvertAsync(Photo, query);
+        for (var attempt = 1; preview.Error is not null && attempt < AttemptsMax; attempt++)
+        {
+            await Task.Delay(RetryDelay, Time, Closing);
+            if (!ReferenceEquals(query, _previewed)) return;
+            preview = await ConvertAsync(Photo, query);
+        }
+        if (!ReferenceEquals(query, _previewed)) return;
+        _preview = preview;
+        ReleaseExcept(preview.Value?.PreviewUrl);
+    }
+
+    private Task RetryAsync()
+    {
+        _preview = null;
+        return LoadAsync(_previewed!);
+    }
+
+    // Returns the transform that the server applies, or null if the query is invalid.
+    private Transform? Resolve(TransformQuery query)
+    {
+        var parsed = query.Parse();
+        if (parsed is not { Transform: { } transform, NamesPosition: false }) return parsed.Transform;
+        if (Photo.Original is not { FocalPoint: { } point } original) return transform;
+        var upright = new ImageHeader(ImageFormat.Png, original.Width, original.Height);
+        return FocalPoint.FromFractions(point.X, point.Y).ApplyTo(transform, upright);
+    }
+
     private double[] GetArea()
     {
         if (IsFocus)
         {
-            return Parse(Query.Get(Name).Replace("%", "", StringComparison.Ordinal)) is [var x, var y]
-                && !char.IsLetter(Query.Get(Name)[0]) ? [x / 100, y / 100, 0, 0] : [0.5, 0.5, 0, 0];
+            var gravity = Resolve(Query.WithFrame())?.Gravity ?? Gravity.Center;
+            return [(double)gravity.X / Geometry.FullScale, (double)gravity.Y / Geometry.FullScale, 0, 0];
         }
         double width = Photo.Image.Width, height = Photo.Image.Height;
-        return Query.Parse().Transform is { } transform
+        return Resolve(Query) is { } transform
             && Geometry.GetCropRegion(transform, (int)width, (int)height) is { } crop
                 ? [crop.X / width, crop.Y / height, crop.Width / width, crop.Height / height]
                 : [0, 0, 1, 1];

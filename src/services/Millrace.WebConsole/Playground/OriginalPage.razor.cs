@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Originals;
+using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Playground;
 
@@ -10,6 +11,7 @@ public sealed partial class OriginalPage
     private static readonly string[] Widths = ["400 px", "800 px", "1600 px", "Full size"];
     private static readonly string[] Formats = ["WebP", "AVIF", "JPEG", "PNG"];
 
+    private Remote<OriginalDto> _original = null!;
     private string _width = Widths[1];
     private string _format = Formats[0];
 
@@ -27,6 +29,8 @@ public sealed partial class OriginalPage
 
     private async Task<OriginalDto> LoadAsync(CancellationToken token) => await Library.FindAsync(Path ?? "")
         ?? throw new ApiException(404, null, "There is no original at this path. It may have been renamed or deleted.");
+
+    private Task ReloadAsync() => _original.ReloadAsync();
 
     private async Task RenameAsync(OriginalDto original)
     {

@@ -7,6 +7,9 @@ namespace Millrace.WebConsole.Playground;
 /// <param name="Name">The file name, without directories.</param>
 public sealed record Photo(string Source, string Name, ImageFacts Image)
 {
+    /// <summary>The stored original that the source names, or null for any other source.</summary>
+    public OriginalDto? Original { get; init; }
+
     /// <summary>Whether every conversion has to upload the file.</summary>
     public bool IsInBrowser => Source.StartsWith("blob:", StringComparison.Ordinal);
 

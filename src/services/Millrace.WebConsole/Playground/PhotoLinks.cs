@@ -13,28 +13,29 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
     /// <summary>Whether the photo is an original, but the tenant's URLs may not contain its version.</summary>
     public bool IsVersionRejected { get; init; }
 
-    /// <param name="hash">
-    /// The hash of an original, or null for another source. Browsers keep an image for a year, so the URLs must change
-    /// when the original is replaced.
+    /// <param name="version">
+    /// The version of an original, or null for another source. Browsers keep an image for a year, so the URLs must
+    /// change with the file and its focal point.
     /// </param>
     /// <exception cref="ApiException">A URL could not be signed.</exception>
     public static async Task<PhotoLinks> CreateAsync(
-        ConsoleSession session, Photo photo, Transform transform, string? hash, CancellationToken token)
+        ConsoleSession session, Photo photo, TransformParseResult parsed, string? version, CancellationToken token)
     {
-        if (hash is null) return await BuildAsync(session, photo, transform, [], token);
+        if (version is null) return await BuildAsync(session, photo, parsed, [], token);
         try
         {
-            return await BuildAsync(session, photo, transform, ["cb:" + hash[..VersionLength]], token);
+            return await BuildAsync(session, photo, parsed, ["cb:" + version[..VersionLength]], token);
         }
         catch (ApiException error) when (error.Status == 400)
         {
-            return await BuildAsync(session, photo, transform, [], token) with { IsVersionRejected = true };
+            return await BuildAsync(session, photo, parsed, [], token) with { IsVersionRejected = true };
         }
     }
 
     private static async Task<PhotoLinks> BuildAsync(
-        ConsoleSession session, Photo photo, Transform transform, string[] extra, CancellationToken token)
+        ConsoleSession session, Photo photo, TransformParseResult parsed, string[] extra, CancellationToken token)
     {
+        var transform = parsed.Transform!;
         var url = await SignAsync(transform);
         var (width, height) = (Math.Max(1, photo.Image.Width), Math.Max(1, photo.Image.Height));
         var variants = await Task.WhenAll(SrcSet.GetVariants(transform, width, height).Select(
@@ -48,7 +49,7 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
 
         WrittenUrlOptions Write(Transform each)
         {
-            var written = UrlOptionWriter.Write(each, session.CropsBeforeRotation);
+            var written = UrlOptionWriter.Write(each, session.CropsBeforeRotation, parsed.NamesPosition);
             return written with { Options = [.. written.Options, .. extra] };
         }
     }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Millrace.Core.Originals;
 using Millrace.WebConsole.Originals;
 using MudBlazor;
 
@@ -109,10 +110,13 @@ public sealed partial class PlaygroundPage
         var opening = ++_opening;
         (_isLoading, _error) = (true, null);
         var (image, error) = await CallAsync<Outcome<ImageFacts>>("describe", source);
+        OriginalDto? original = null;
+        if (image is not null && OriginalPath.FromSource(source) is { } path)
+            await RunAsync(async () => original = await new Library(Session.Edge, Time, Closing).FindAsync(path));
         if (opening != _opening) return;
         _isLoading = false;
         if (image is null) _error = $"{name} could not be opened. {error}";
-        else (_photo, _isChoosing) = (new(source, name, image), false);
+        else (_photo, _isChoosing) = (new(source, name, image) { Original = original }, false);
         ReleaseExcept(_photo?.Source);
     }
 

@@ -55,11 +55,11 @@ public sealed partial class SharePanel
 
     private async Task<PhotoLinks> LoadAsync(CancellationToken token)
     {
-        var (photo, transform) = (Photo with { Source = _source! }, Query.Parse().Transform!);
+        var (photo, parsed) = (Photo with { Source = _source! }, Query.Parse());
         var original = OriginalPath.FromSource(photo.Source) is { } path
             ? await new Library(Session.Edge, Time, token).FindAsync(path)
             : null;
-        return await PhotoLinks.CreateAsync(Session, photo, transform, original?.Sha256, token);
+        return await PhotoLinks.CreateAsync(Session, photo, parsed, original?.GetVersion(), token);
     }
 
     // An attempt to sign would also tell, but its failure would appear among the errors that operators see.
