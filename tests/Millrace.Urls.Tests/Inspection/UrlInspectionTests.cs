@@ -72,6 +72,19 @@ public sealed class UrlInspectionTests
     }
 
     [Theory]
+    [InlineData("original:///a.jpg", "&gravity=center", true)]
+    [InlineData("original:///a.jpg", "", false)]
+    [InlineData("local:///a.jpg", "&gravity=center", false)]
+    public void Sign_ACenteredCrop_NamesTheCenterOnlyToOverrideAFocalPoint(string source, string gravity, bool isNamed)
+    {
+        var transform = "width=5&height=9&fit=cover" + gravity;
+
+        var location = UrlSigner.Locate(new() { Source = source, Transform = transform }, Owner, null, out _);
+
+        Assert.Equal(isNamed, location!.Target.Contains("/g:ce/", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("/x/w:5/plain/local:///a b/é.jpg")]
     [InlineData("/x/w:5/plain/local:///{a}|\"b\"<c>^`.jpg")]
     [InlineData("/th/unsafe/5x5/https://a.example/a b.jpg ?")]

@@ -81,7 +81,7 @@ public static class UrlSigner
             return null;
         }
         List<string> options = [];
-        error = AddTransform(request.Transform ?? "", found.Rules, options)
+        error = AddTransform(request, found.Rules, options)
             ?? AddOptions(request.Options ?? "", found.Rules, options);
         if (error is not null) return null;
         if (request.ExpiresAt is { } end)
@@ -91,11 +91,13 @@ public static class UrlSigner
         return at with { Target = $"{found.Mount.PathPrefix}/unsafe/{path}plain/{EscapeSource(request.Source!)}" };
     }
 
-    private static string? AddTransform(string query, ImageUrlRules rules, List<string> options)
+    private static string? AddTransform(SignUrlRequest request, ImageUrlRules rules, List<string> options)
     {
-        var parsing = TransformParser.Parse(query);
+        var parsing = TransformParser.Parse(request.Transform ?? "");
         if (parsing.Transform is not { } transform) return parsing.Refusal!.ToString();
-        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, parsing.NamesPosition);
+        var isOriginal = new[] { request.Source, rules.BaseUrl }
+            .Any(url => url?.StartsWith("original:", StringComparison.Ordinal) == true);
+        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, isOriginal && parsing.NamesPosition);
         options.AddRange(written.Options);
         return written.Unsupported.Count == 0
             ? null

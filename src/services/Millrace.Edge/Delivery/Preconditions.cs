@@ -23,7 +23,8 @@ internal readonly record struct Preconditions(StringValues IfNoneMatch, DateTime
     /// can change while the source stays the same, for example because of a preset, a watermark or a focal point.
     /// </summary>
     public static bool HasModificationTime(ImageRequest request) =>
-        request.Url is { DependsOnSettings: false, FocalPoint: null } && request.Watermarks is [] && !request.IsFallback;
+        request.Url is { DependsOnSettings: false, FocalPoint: null }
+        && request.Watermarks is [] && !request.IsFallback;
 
     /// <summary>Returns the ETag of the client's copy of the representation, or null if it has sent none.</summary>
     public string? FindTag(Representation representation) =>

@@ -110,14 +110,21 @@ public sealed partial class PlaygroundPage
         var opening = ++_opening;
         (_isLoading, _error) = (true, null);
         var (image, error) = await CallAsync<Outcome<ImageFacts>>("describe", source);
-        OriginalDto? original = null;
-        if (image is not null && OriginalPath.FromSource(source) is { } path)
-            await RunAsync(async () => original = await new Library(Session.Edge, Time, Closing).FindAsync(path));
+        var original = await FindOriginalAsync(source, image);
         if (opening != _opening) return;
         _isLoading = false;
         if (image is null) _error = $"{name} could not be opened. {error}";
         else (_photo, _isChoosing) = (new(source, name, image) { Original = original }, false);
         ReleaseExcept(_photo?.Source);
+    }
+
+    // If the image could not be read, a second request would only repeat the error.
+    private async Task<OriginalDto?> FindOriginalAsync(string source, ImageFacts? image)
+    {
+        if (image is null || OriginalPath.FromSource(source) is not { } path) return null;
+        OriginalDto? original = null;
+        await RunAsync(async () => original = await new Library(Session.Edge, Time, Closing).FindAsync(path));
+        return original;
     }
 
     private async Task LoadUrlAsync((string? Source, string Transform) url)
