@@ -50,15 +50,16 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     }
 
     private ConversionOrder CreateOrder(
-        string tenant, Upload upload, ImageHeader header, Transform transform, string? trace) => new()
-    {
-        Id = Guid.CreateVersion7(time.GetUtcNow()),
-        Tenant = tenant,
-        // Copy the bytes, because a timed-out conversion may still be reading them while the job is being stored.
-        Request = new ConversionRequest(upload.Source.ToArray(), transform),
-        ContentHash = System.Convert.ToHexStringLower(upload.SourceHash),
-        Header = header,
-        Remaining = TimeLimit,
-        Trace = trace,
-    };
+        string tenant, Upload upload, ImageHeader header, Transform transform, string? trace) =>
+        new()
+        {
+            Id = Guid.CreateVersion7(time.GetUtcNow()),
+            Tenant = tenant,
+            // Copy the bytes, because a timed-out conversion may still be reading them while the job is being stored.
+            Request = new ConversionRequest(upload.Source.ToArray(), transform),
+            ContentHash = System.Convert.ToHexStringLower(upload.SourceHash),
+            Header = header,
+            Remaining = TimeLimit,
+            Trace = trace,
+        };
 }
