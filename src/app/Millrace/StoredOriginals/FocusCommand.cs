@@ -3,7 +3,6 @@ using System.Globalization;
 using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Hosting;
-using Millrace.TenantSettings;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
 namespace Millrace.StoredOriginals;
