@@ -207,7 +207,7 @@ public sealed partial class CommandsTests
         };
         start.Environment["PATH"] = $"{folder[".local/bin"]}:{start.Environment["PATH"]}";
         start.Environment["HOME"] = start.Environment["CURL_HOME"] = folder.Path;
-        var exitCode = (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(15))).ExitCode;
+        var exitCode = (await ChildProcess.RunAsync(start, TimeSpan.FromMinutes(5))).ExitCode;
         Assert.True(
             exitCode == 0, await File.ReadAllTextAsync(folder["output.log"], TestContext.Current.CancellationToken));
     }
