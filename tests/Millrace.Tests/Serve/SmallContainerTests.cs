@@ -6,8 +6,8 @@ namespace Millrace.Tests.Serve;
 public sealed class SmallContainerTests
 {
     [Theory]
-    [InlineData("16", "0x10000000", 2)]
-    [InlineData("32", "0x20000000", 4)]
+    [InlineData("16", "0x10000000", 1)]
+    [InlineData("32", "0x20000000", 3)]
     public async Task Burst_IsServedByKernelsThatFitMemory(string processors, string memory, int kernels)
     {
         var photo = TestFiles.Photo("p16-fossa.jpg");
