@@ -70,19 +70,21 @@ public abstract partial class ManagementContract
         Assert.Contains("SealFile", told.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Presets_AreStoredInCanonicalForm()
+    [Theory]
+    [InlineData("?format=webp&width=0300", "width=300&format=webp")]
+    [InlineData("gravity=center&fit=cover&width=30&height=10", "width=30&height=10&fit=cover&gravity=center")]
+    [InlineData("gravity=center", "gravity=center")]
+    public async Task Presets_AreStoredInCanonicalForm(string given, string stored)
     {
         var app = await OpenWithPlanAsync();
         var tenant = await CreateTenantAsync(app);
 
         AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
-            Presets = new Dictionary<string, string> { ["card"] = "?format=webp&width=0300" },
+            Presets = new Dictionary<string, string> { ["card"] = given },
         }, null, Token));
 
-        Assert.Equal(
-            "width=300&format=webp", AssertSuccess(await app.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
+        Assert.Equal(stored, AssertSuccess(await app.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
     }
 
     [Fact]

@@ -111,9 +111,17 @@ public sealed class ExtrasRepository
 
     private static TenantExtras Canonicalize(TenantExtras extras) => extras with
     {
-        Presets = extras.Presets.ToDictionary(
-            preset => preset.Key, preset => TransformSerializer.Write(TransformParser.Parse(preset.Value).Transform!)),
+        Presets = extras.Presets.ToDictionary(preset => preset.Key, preset => CanonicalizePreset(preset.Value)),
     };
+
+    // The canonical form omits the default gravity, but naming that gravity overrides the focal point of an original.
+    private static string CanonicalizePreset(string preset)
+    {
+        var parsed = TransformParser.Parse(preset);
+        var text = TransformSerializer.Write(parsed.Transform!);
+        if (!parsed.NamesPosition || TransformParser.Parse(text).NamesPosition) return text;
+        return $"{text}&gravity=center".TrimStart('&');
+    }
 
     private static async Task<ManagementError?> UpdateHostsAsync(
         Change change, string tenant, IReadOnlyList<string> hosts)
