@@ -192,4 +192,19 @@ public sealed class FocalPointTests(FocalPointServer server) : IClassFixture<Foc
         Assert.Equal("0.25,1\n", await shop.RunAsync(0, "focus", Shop.Composed));
         Assert.Equal("none\n", await shop.RunAsync(0, "focus", Shop.Composed, "none"));
     }
+
+    [Fact]
+    public async Task CopyCommand_OntoTheSameFileWithoutThePoint_NeedsOverwrite()
+    {
+        using var shop = new Shop(server.Service.Address, "copies");
+        await shop.StoreAsync("a.jpg");
+        await shop.RunAsync(0, "copy", "a.jpg", "b.jpg");
+        await shop.RunAsync(0, "focus", "a.jpg", "0.25,1");
+
+        await shop.RunAsync(1, "copy", "a.jpg", "b.jpg");
+        await shop.RunAsync(0, "copy", "a.jpg", "b.jpg", "--overwrite");
+        await shop.RunAsync(0, "copy", "a.jpg", "b.jpg");
+
+        Assert.Equal("0.25,1\n", await shop.RunAsync(0, "focus", "b.jpg"));
+    }
 }

@@ -70,11 +70,14 @@ internal static class CopyCommands
         }
         catch (MillraceException exception) when (exception.Code == "precondition-failed" && !overwrite)
         {
-            return !moves && (await call.Patient.FindAsync(pair.To, cancel))?.Sha256 == pair.From.Sha256
+            return !moves && IsCopy(await call.Patient.FindAsync(pair.To, cancel), pair.From)
                 ? null
                 : throw new InvalidDataException($"'{pair.To}' already exists. To replace it, add --overwrite.");
         }
     }
+
+    private static bool IsCopy(Original? target, Original source) =>
+        target?.Sha256 == source.Sha256 && (source.FocalPoint is null || target.FocalPoint == source.FocalPoint);
 
     private static async Task<CopyPair> FindPairAsync(OriginalsConnection call, string from, string to)
     {
