@@ -183,11 +183,12 @@ public sealed class SiteTests
         using var data = new TemporaryDirectory();
         data.Write("millrace.json", Encoding.UTF8.GetBytes(settings));
 
-        var (code, _, errors) = await MillraceProcess.RunAsync(
+        var (code, output, errors) = await MillraceProcess.RunAsync(
             ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
 
         Assert.Equal(2, code);
         Assert.Contains(remedy, errors, StringComparison.Ordinal);
+        Assert.DoesNotContain(nameof(OperationCanceledException), output + errors, StringComparison.Ordinal);
     }
 
     // Waits until the report covers all requests so far.

@@ -76,6 +76,8 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         }
         catch
         {
+            // Background services report a crash if they are disposed while they run.
+            if (app.Lifetime.ApplicationStarted.IsCancellationRequested) await app.StopAsync(CancellationToken.None);
             await app.DisposeAsync();
             throw;
         }
