@@ -59,7 +59,8 @@ internal static class ImageUrlProblems
         "Info URLs are disabled on this server.");
 
     public static Problem ForUnknownTenant() => Problem.Create(
-        InvalidUrl with { Advice = "Check the tenant name after /t/ in the URL." }, "The tenant does not exist.");
+        InvalidUrl with { Advice = "After /t/, use the ID that 'millrace tenants list' shows, not the name." },
+        "The tenant does not exist.");
 
     public static Problem ForUnknownSite() => Problem.Create(
         InvalidUrl with { Advice = "Correct that setting. In a region, it must be the tenant's ID, not its name." },

@@ -25,7 +25,7 @@ internal static class OriginalProblems
 
     public static ProblemKind PreconditionFailed { get; } = new(412, "precondition-failed",
         "The original does not meet the request's conditions",
-        "Get the current ETag with a HEAD request before you retry.");
+        "Get the current ETag with a HEAD request before you retry. For a copy or a move, set overwrite.");
 
     public static ProblemKind DigestMismatch { get; } = new(400, "digest-mismatch",
         "The body does not match its Content-Digest or Content-MD5 header",
