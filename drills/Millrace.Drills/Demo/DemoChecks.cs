@@ -71,7 +71,7 @@ internal static class DemoChecks
         var empty = later.Find(sample => sample.Waiting == 0);
         var end = empty is null
             ? Invariant($"still had {later[^1].Waiting} after {later[^1].Second - peak.Second:0} s")
-            : Invariant($"was empty {empty.Second - peak.Second:0} s later");
+            : Invariant($"was empty {empty.Second - peak.Second:0} s after that peak");
         var text = Invariant($"the queue grew to {peak.Waiting} tickets, and {end}");
         return [CheckResult.Expect("queue", empty is not null, text), others];
     }
@@ -88,7 +88,7 @@ internal static class DemoChecks
     public static IReadOnlyList<CheckResult> CheckSlowWorker(HistoryIndex facts, WorkShare before, WorkShare during)
     {
         var text = Invariant($"the worker's share of the conversions was {before.Fraction:0%} before, and ")
-            + Invariant($"{during.Fraction:0%} while it was slow");
+            + Invariant($"{during.Fraction:0%} while it was slow (limit {SlowShareMax * before.Fraction:0%})");
         var share = CheckResult.Expect("share", during.Fraction <= SlowShareMax * before.Fraction, text);
         if (before.Slow == 0 || double.IsNaN(during.Fraction))
             share = Unknown("share", "the metrics showed no conversions to compare");
@@ -105,9 +105,10 @@ internal static class DemoChecks
             : CheckResult.Expect("crashes", crashes <= CrashesMax, text);
         var quarantined = ends.Count(entry => entry.Error == "quarantined");
         var errors = PoisonDrills.CheckErrorResponses(facts);
+        var allFailed = errors.State is CheckState.Holds;
         var rejected = CheckResult.Expect(
-            "quarantine", quarantined > 0 && errors.State is CheckState.Holds,
-            errors.State is CheckState.Holds ? $"{quarantined} of them got 422 quarantined" : errors.Text);
+            "quarantine", quarantined > 0 && allFailed,
+            allFailed ? $"all of them got an error, and {quarantined} were rejected as quarantined" : errors.Text);
         return [crashed, rejected, CheckResponses(facts, "uploads of other tenants")];
     }
 

@@ -27,7 +27,8 @@ internal static class DemoPage
         <figure>
         {{Draw(report)}}
         <figcaption>A shaded period lasts from a fault until its process is ready again. Latency and errors are those of
-        the steady tenants, measured by their clients. The queue is measured by <code>millrace top</code>.</figcaption>
+        the steady tenants, measured by their clients. The queue is measured by <code>millrace top</code>. Time counts
+        from the start of the load, which ends before the bill.</figcaption>
         </figure>
         {{string.Concat(report.Steps.Select((step, index) => RenderStep(report, step, index + 1)))}}
         </html>
@@ -38,7 +39,7 @@ internal static class DemoPage
     {
         var faults = report.Timeline.Faults.Where(fault => fault.From >= result.From && fault.From < result.To)
             .Select(fault => FormattableString.Invariant(
-                $"<dt>Fault</dt><dd>{Escape(fault.Name)}, from {fault.From:0} s to {fault.To:0} s</dd>"));
+                $"<dt>Fault</dt><dd>{Escape(fault.Name)}, from {fault.From:0.0} s to {fault.To:0.0} s</dd>"));
         var observations = result.Observations.Select(check =>
         {
             var state = StepResult.Name(check.State);

@@ -32,7 +32,7 @@ internal static class DemoSteps
             "A slow worker takes less work, and no request fails.", SlowWorkerAsync),
         new("A poison image arrives many times", "Poison image",
             "The image is quarantined after it crashes two kernels, and no other request fails.", PoisonAsync),
-        new("Management is stopped", "Management down",
+        new("Management is stopped", "No management",
             "Known keys keep working without management. After it returns, a new key works within seconds.",
             StopManagementAsync),
         new("An edge is killed with kill -9", "Edge killed",
@@ -88,7 +88,7 @@ internal static class DemoSteps
     {
         var (other, slow) = (load.Region.Workers[0], load.Region.Workers[1]);
         var (before, during) = (await CountAsync(), default(WorkShare));
-        var fault = new CpuCapFault(load.Context.Region.Role(slow.Name), 0.05);
+        var fault = new CpuCapFault(load.Context.Region.Role(slow.Name), 0.02);
         load.Say(fault.Name + ".");
         await load.Context.Faults.InjectAsync(fault, async () =>
         {

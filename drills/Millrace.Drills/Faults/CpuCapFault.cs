@@ -13,7 +13,7 @@ internal sealed class CpuCapFault(Target target, double share) : PeriodicFault
     private int _stops;
 
     public override string Name =>
-        string.Create(CultureInfo.InvariantCulture, $"{target.Name} runs for {share * 100:0} % of the time");
+        string.Create(CultureInfo.InvariantCulture, $"{target.Name} runs for {share * 100:0}% of the time");
 
     public override Task<string?> GetEvidenceAsync(CancellationToken cancellationToken) =>
         Task.FromResult(_stops > 0 ? $"stopped {_stops} times" : null);

@@ -41,7 +41,7 @@ internal static class LocalRegion
 
             Convert a photo:
               curl -H 'Authorization: Bearer {key}' --data-binary @tests/corpus/p10-wine.jpg \
-                '{region.Edges[0].Start.Address}v1/images:convert?width=300&format=webp' -o out.webp
+                '{region.Edges[0].Start.Address}v1/images:convert?width=300&format=webp' -o artifacts/out.webp
 
             Watch the processes:
               {region.Options.ProgramPath} top --server {servers}
