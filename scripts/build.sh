@@ -46,7 +46,8 @@ build_packaged() {
     dotnet publish src/app/Millrace "${options[@]}" --self-contained -p:Aot=ready -o "$out"
     mark_built packaged-service
   fi
-  if ! is_built packaged-kernels "$out/kernel/Millrace.Kernel" src/imaging tests/Millrace.Kernel.Faulty; then
+  if ! is_built packaged-kernels "$out/kernel/Millrace.Kernel" src/imaging src/platform/Millrace.Primitives \
+    tests/Millrace.Kernel.Faulty; then
     dotnet publish src/imaging/Millrace.Kernel "${options[@]}" -p:Aot=true -p:Avx2=$avx2 -o "$out/kernel"
     dotnet publish tests/Millrace.Kernel.Faulty "${options[@]}" -p:Aot=true -p:Avx2=$avx2 -o "$out/faulty"
     mark_built packaged-kernels

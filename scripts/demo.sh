@@ -40,7 +40,7 @@ demo_region() {
   install_missing
   say "building (the first build takes about two minutes)"
   build_one src/app/Millrace src clients/dotnet
-  build_one tests/Millrace.Kernel.Faulty src/imaging tests/Millrace.Kernel.Faulty
+  build_one tests/Millrace.Kernel.Faulty src/imaging src/platform/Millrace.Primitives tests/Millrace.Kernel.Faulty
   build_one drills/Millrace.Drills drills tests/Millrace.Engines src packaging/systemd
   exec artifacts/bin/Millrace.Drills/debug/Millrace.Drills demo "$@"
 }

@@ -54,7 +54,8 @@ internal static class Conventions
             ["Millrace.Webp"] = new([], [], Packages: false),
             ["Millrace.Jpeg"] = new(["Millrace.Imaging"], [], Packages: false),
             ["Millrace.Urls"] = new(["Millrace.Imaging"], [], Packages: false),
-            ["Millrace.Imaging"] = new([], [], Packages: false),
+            ["Millrace.Imaging"] = new(["Millrace.Primitives"], [], Packages: false),
+            ["Millrace.Primitives"] = new([], [], Packages: false),
         };
 
     /// <summary>The suites of <c>./dev test</c> that run test projects.</summary>
