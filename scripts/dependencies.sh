@@ -145,9 +145,9 @@ engines() {
 webhook_verifier() { node_packages tests/Millrace.Webhooks.Tests/verify; }
 dynalite() { node_packages tests/Millrace.Engines/Dynalite; }
 azurite() { node_packages tests/Millrace.Engines/Azurite; }
-browser() { node_packages tests/Millrace.Tests/Pages/browser; }
+browser() { node_packages tests/Millrace.Servers.Tests/Pages/browser; }
 identity_provider() { node_packages tests/Millrace.WebConsole.Tests/Access/provider; }
-url_builders() { node_packages tests/Millrace.Tests/Dialects/builders; }
+url_builders() { node_packages tests/Millrace.Servers.Tests/Dialects/builders; }
 typescript_tools() { node_packages clients/typescript; }
 node_packages() {
   local folder=$1

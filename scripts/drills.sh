@@ -52,8 +52,8 @@ drills() {
 }
 
 drill_tests() {
-  build_one tests/Millrace.Tests src clients/dotnet tests
-  artifacts/bin/Millrace.Tests/debug/Millrace.Tests --output Detailed --filter-class "$1"
+  build_one tests/Millrace.Servers.Tests src clients/dotnet tests
+  artifacts/bin/Millrace.Servers.Tests/debug/Millrace.Servers.Tests --output Detailed --filter-class "$1"
 }
 
 # The drills run in private network and mount namespaces, which disappear with their last process.

@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Millrace.Testing;
-using Millrace.Tests;
 
 namespace Millrace.WebConsole.Tests;
 
@@ -98,7 +97,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Starts a shutdown, and waits until the readiness check fails.</summary>
     public async Task BeginDrainAsync()
     {
-        Signals.Send(ProcessId, Signals.Terminate);
+        Processes.Send(ProcessId, Processes.Terminate);
         using var client = CreateClient();
         await Wait.UntilAsync(
             async () =>
@@ -112,7 +111,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Shuts the process down gracefully and asserts that it succeeds.</summary>
     public async Task StopAsync()
     {
-        Signals.Send(ProcessId, Signals.Terminate);
+        Processes.Send(ProcessId, Processes.Terminate);
         Assert.Equal(0, await _process.WaitForExitAsync());
     }
 

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 using Millrace.Testing;
-using Millrace.Tests;
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests;

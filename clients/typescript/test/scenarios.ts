@@ -1,5 +1,5 @@
 // Uses the packed package against a real server, and prints one line for each observation. The .NET client runs the
-// same scenarios in tests/Millrace.Tests/Clients/Scenarios.cs, and PackedClientTests checks the lines and the images.
+// same scenarios in Millrace.Servers.Tests/Clients/Scenarios.cs, and PackedClientTests checks the lines and the images.
 import { readFile, writeFile } from "node:fs/promises";
 import { MillraceClient, MillraceError, uploadToUrl } from "@millrace/client";
 import { ImageUrlSigner, verifyWebhook } from "@millrace/client/server";

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using Millrace.Engines;
 using Millrace.Testing;
-using Millrace.Tests;
 
 namespace Millrace.WebConsole.Tests.Access;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.WebSockets;
 using Millrace.Testing;
-using Millrace.Tests;
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Access;

@@ -1,5 +1,5 @@
 using System.Net;
-using Millrace.Tests;
+using Millrace.Testing;
 
 namespace Millrace.WebConsole.Tests.Access;
 

@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Millrace.Core.Status;
-using Millrace.Tests;
+using Millrace.Testing;
 
 namespace Millrace.WebConsole.Tests.Operators;
 

@@ -6,7 +6,6 @@ using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;
-using Millrace.Tests;
 using Millrace.WebConsole.Tests.Access;
 using static Microsoft.Playwright.Assertions;
 

@@ -4,7 +4,6 @@ using Microsoft.Playwright;
 using Millrace.Client;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;
-using Millrace.Tests;
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;

@@ -1,5 +1,5 @@
 using Millrace.Imaging.Formats;
-using Millrace.Tests;
+using Millrace.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Millrace.WebConsole.Tests.Tenants;

@@ -1,0 +1,147 @@
+using System.Runtime.Versioning;
+using System.Text;
+using Millrace.Testing;
+
+namespace Millrace.Commands.Tests.Init;
+
+/// <summary>
+/// Verifies that <c>millrace init region</c> writes valid files, preserves existing files and rejects invalid host
+/// lists.
+/// </summary>
+[SupportedOSPlatform("linux")]
+public sealed class InitRegionTests
+{
+    private const string Small = "edge=a worker=a webhooks=a bill=a queue=a manage=a database=a region=eu-2 "
+        + "store=https://s3.eu-west-1.amazonaws.com/pictures ledger=http://ledger:8000/usage-ap";
+
+    private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "manage"];
+
+    private static readonly (string, string)[] Keys =
+        [("AWS_ACCESS_KEY_ID", "an-id"), ("AWS_SECRET_ACCESS_KEY", "a+key/=")];
+
+    [Theory]
+    [InlineData(Small)]
+    [InlineData("edge=a worker=a queue=a manage=a database=a store=none")]
+    public async Task Init_WritesValidSettings(string hosts)
+    {
+        using var folder = new TemporaryDirectory();
+
+        var (exitCode, said) = await RunAsync(folder, hosts);
+
+        Assert.True(exitCode == 0, said);
+        var written = Roles.Select(role => folder[$"region/a/millrace/{role}.json"]).Where(File.Exists).ToList();
+        Assert.Equal(hosts == Small ? 5 : 3, written.Count);
+        foreach (var file in written) await CheckAsync(file);
+        var edge = await ReadAsync(folder, "a/millrace/edge.json");
+        Assert.Contains("\"Cache\": { \"Folder\": \"/", edge, StringComparison.Ordinal);
+        Assert.Equal(hosts == Small, edge.Contains("\"SharedKeep\"", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Init_WritesTheRegionsHostNamesAndSecrets()
+    {
+        using var folder = new TemporaryDirectory();
+
+        await RunAsync(folder, Small);
+
+        var edge = await ReadAsync(folder, "a/millrace/edge.conf");
+        Assert.Contains("--advertise http://a:9000", edge, StringComparison.Ordinal);
+        Assert.Contains("--brokers amqp://a:5672 ", edge, StringComparison.Ordinal);
+        Assert.Contains("\nAWS_SECRET_ACCESS_KEY=a+key/=\n", edge, StringComparison.Ordinal);
+        var manage = await ReadAsync(folder, "a/millrace/manage.conf");
+        Assert.Contains("--database Host=a;Database=millrace", manage, StringComparison.Ordinal);
+        var settings = await ReadAsync(folder, "a/millrace/edge.json");
+        Assert.Contains(
+            """{ "Endpoint": "https://s3.eu-west-1.amazonaws.com", "Bucket": "pictures", "Region": "eu-west-1" }""",
+            settings, StringComparison.Ordinal);
+        Assert.Contains("\"Table\": \"usage-ap\"", settings, StringComparison.Ordinal);
+        Assert.Equal(
+            await ReadAsync(folder, "secrets/region.secret"), await ReadAsync(folder, "a/millrace/region.secret"));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
+            File.GetUnixFileMode(folder["region/a/millrace/region.secret"]));
+    }
+
+    [Fact]
+    public async Task Init_InAnExistingDirectory_AddsHostsAndPreservesFiles()
+    {
+        using var folder = new TemporaryDirectory();
+        await RunAsync(folder, "edge=a worker=b queue=c manage=d database=d store=none");
+        var secret = await ReadAsync(folder, "secrets/region.secret");
+        await File.AppendAllTextAsync(
+            folder["region/a/millrace/edge.conf"], "MINE=1\n", TestContext.Current.CancellationToken);
+
+        var (exitCode, said) = await RunAsync(folder, "worker=e queue=f,g");
+
+        Assert.True(exitCode == 0, said);
+        Assert.Contains("settings and secrets for e, f, g", said, StringComparison.Ordinal);
+        Assert.Contains("kept: a/millrace/edge.conf", said, StringComparison.Ordinal);
+        Assert.Contains("MINE=1", await ReadAsync(folder, "a/millrace/edge.conf"), StringComparison.Ordinal);
+        Assert.Contains("amqp://g:5672", await ReadAsync(folder, "a/millrace/edge.conf.new"), StringComparison.Ordinal);
+        Assert.Equal(secret, await ReadAsync(folder, "secrets/region.secret"));
+        Assert.Equal(secret, await ReadAsync(folder, "e/millrace/region.secret"));
+        Assert.Contains("worker='b e'", await ReadAsync(folder, "region.env"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("edge=a worker=a manage=a database=a store=none", "queue is missing. Specify the RabbitMQ hosts")]
+    [InlineData("edge=a worker=a queue=a,b manage=a database=a store=none", "queue has 2 hosts")]
+    [InlineData("edge=a worker=a queue=10.0.0.1 manage=a database=a store=none", "'10.0.0.1' is an IP address")]
+    [InlineData("edge=a:80 worker=a queue=a manage=a database=a store=none", "edge: 'a:80' is not a valid host name")]
+    [InlineData("edge=localhost worker=a queue=a manage=a database=a store=none", "'localhost' is a loopback host")]
+    [InlineData("edge=a wroker=a queue=a manage=a database=a store=none", "Did you mean 'worker'?")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a,b store=none", "database has more than one host")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a", "store is missing")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a store=https://s3", "is not a valid bucket URL")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a store=none bill=a", "require a store")]
+    [InlineData("edge=a, worker", "'worker' is not in the format ROLE=HOSTS")]
+    [InlineData("nowhere.txt", "'nowhere.txt' is neither an existing file")]
+    public async Task Init_WithAnInvalidHostList_ReportsTheErrorAndWritesNothing(string hosts, string said)
+    {
+        using var folder = new TemporaryDirectory();
+
+        var (exitCode, all) = await RunAsync(folder, hosts);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains(said, all, StringComparison.Ordinal);
+        Assert.Empty(folder.Files);
+    }
+
+    [Fact]
+    public async Task PackagedExampleSettings_AreValid()
+    {
+        var examples = Directory.GetFiles(Path.Combine(Documents.Root(), "packaging/etc"), "*.json");
+
+        Assert.Equal(6, examples.Length);
+        foreach (var file in examples) await CheckAsync(file);
+    }
+
+    [Fact]
+    public void DocumentedCommands_MatchTheGeneratedSteps()
+    {
+        var steps = File.ReadAllText(Path.Combine(Documents.Root(), "packaging/region/steps.sh"));
+        var page = Documents.Blocks("operate/regions.md", "sh").ToList();
+
+        var parts = steps.Split("\n# ").Where(part => char.IsAsciiDigit(part[0]))
+            .Select(part => part[(part.IndexOf('\n', StringComparison.Ordinal) + 1)..].Trim()).ToList();
+
+        Assert.Equal(9, parts.Count);
+        foreach (var part in parts) Assert.Contains(part, page);
+    }
+
+    private static async Task CheckAsync(string file)
+    {
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(["config", "check", "--settings", file]);
+        Assert.True(exitCode == 0, $"{file}: {errors}");
+    }
+
+    private static Task<string> ReadAsync(TemporaryDirectory folder, string name) =>
+        File.ReadAllTextAsync(folder["region/" + name], TestContext.Current.CancellationToken);
+
+    private static async Task<(int ExitCode, string Said)> RunAsync(TemporaryDirectory folder, string hosts)
+    {
+        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
+            ["init", "region", "--hosts", hosts, "--out", folder["region"]], null, Keys);
+        return (exitCode, Encoding.UTF8.GetString(output) + errors);
+    }
+}

@@ -1,0 +1,63 @@
+namespace Millrace.Commands.Tests.StoredOriginals;
+
+/// <summary>Backs up, restores and migrates a <see cref="ModelWorld"/>, and checks what the backup contains.</summary>
+internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random random)
+{
+    private static readonly string[] Migration = ["originals", "migrate"];
+
+    private WorldState? _backup;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    // An update either contains every image, or is rejected and changes nothing. It cannot contain a bucket.
+    public async Task BackUpAsync()
+    {
+        string[] command = ["backup", world.Disk["backup"]];
+        if (random.Next(2) == 0) await runner.KillAsync(command, () => DescribeAsync(world.Disk["backup"]));
+        var result = await runner.ExecuteAsync(command);
+        Assert.Equal(world.HasBucket ? 2 : 0, result.ExitCode);
+        if (result.ExitCode == 0) _backup = await world.ObserveAsync();
+        else Assert.Contains("--force", result.Errors);
+        Assert.Equal(_backup!.Images, await world.ReadBackupAsync());
+    }
+
+    public async Task RestoreAsync()
+    {
+        if (world.HasBucket || _backup is null) return;
+        await world.KillServerAsync();
+        Directory.Delete(world.ServerDisk["data"], recursive: true);
+        string[] command = ["restore", world.Disk["backup"]];
+        var isKilled = random.Next(2) == 0
+            && await runner.KillAsync(command, () => DescribeAsync(world.ServerDisk["data"]));
+
+        // The kill can come after the last step, and a restore into a complete directory is refused.
+        Assert.True((await runner.ExecuteAsync(command)).ExitCode == 0 || isKilled);
+        await world.RestartAsync();
+        AssertSameOriginals(_backup, await world.ObserveAsync());
+    }
+
+    /// <summary>Moves to a bucket. A backup runs before, between the two attempts, and afterward.</summary>
+    public async Task MigrateAsync()
+    {
+        await world.Originals.Trash.SetKeepAsync(TimeSpan.FromDays(20), Cancel);
+        await BackUpAsync();
+        var before = await world.ObserveAsync();
+        await world.AddBucketAsync();
+        await runner.KillAsync(Migration, runner.DescribeAsync);
+
+        // The first copy can exist while its source is still there, and an update then loses nothing.
+        await runner.ExecuteAsync("backup", world.Disk["backup"]);
+        Assert.Equal(before.Images, await world.ReadBackupAsync());
+        Assert.Equal(0, (await runner.ExecuteAsync(Migration)).ExitCode);
+        AssertSameOriginals(before, await world.ObserveAsync());
+        await BackUpAsync();
+    }
+
+    private static Task<string> DescribeAsync(string path) => Task.FromResult(ModelRunner.DescribeDirectory(path));
+
+    private static void AssertSameOriginals(WorldState expected, WorldState actual)
+    {
+        Assert.Equal(expected.Live, actual.Live);
+        Assert.Equal(expected.Trash, actual.Trash);
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Millrace.Commands.Tests.Admin;
+using static Millrace.Commands.Tests.StoredOriginals.Shop;
+
+namespace Millrace.Commands.Tests.StoredOriginals;
+
+/// <summary>Tests the commands with API keys that cannot list originals.</summary>
+public sealed class NarrowKeyTests(ManagedServer server) : IClassFixture<ManagedServer>
+{
+    [Fact]
+    public async Task KeysThatCannotList_UploadWithoutATwinAndDelete()
+    {
+        var (read, write, delete) =
+            (await CreateKeyAsync("read"), await CreateKeyAsync("write"), await CreateKeyAsync("delete"));
+        var file = server.Data.Write("a.jpg", Image("a"));
+
+        await server.RunAsync($"originals upload {file} shoes/{Decomposed}.jpg --exact-names {write}");
+        await server.RunAsync($"originals upload {file} shoes/{Composed}.jpg {write}");
+        await server.RunAsync($"originals upload {file} shoes2/{Decomposed}.jpg {write}");
+        Assert.Equal([$"shoes/{Decomposed}.jpg", $"shoes2/{Composed}.jpg"], await ListAsync());
+        await server.RunAsync($"originals delete shoes2/{Decomposed}.jpg {delete}");
+        Assert.Single(await ListAsync());
+        var (code, _, errors) = await server.TryRunAsync($"originals delete --prefix shoes {delete}");
+        Assert.True(code == 0, errors);
+        Assert.Empty(await ListAsync());
+        await UndoAsync(errors.Replace("delete.key", "write.key", StringComparison.Ordinal));
+        Assert.Equal([$"shoes/{Decomposed}.jpg"], await ListAsync());
+
+        async Task<IEnumerable<string>> ListAsync() =>
+            JsonNode.Parse(await server.RunAsync($"originals list --json {read}"))!.AsArray()
+                .Select(each => $"{each!["path"]}");
+    }
+
+    private async Task<string> CreateKeyAsync(string scope)
+    {
+        var key = await server.RunJsonAsync($"keys create first --scopes originals:{scope}");
+        return "--key-file " + server.Data.Write($"{scope}.key", Encoding.UTF8.GetBytes($"{key["key"]}"));
+    }
+}

@@ -1,0 +1,129 @@
+using Microsoft.Extensions.Options;
+using Millrace.Core.Originals;
+using Millrace.Storage.Files;
+using Millrace.Testing;
+using Millrace.Testing.Servers;
+
+namespace Millrace.Commands.Tests.StoredOriginals;
+
+/// <summary>Tests the printed undo commands after evictions and renames.</summary>
+[Collection(nameof(ShopServer))]
+public sealed class UndoTests(ShopServer server) : IDisposable
+{
+    private readonly Shop _shop = server.CreateShop();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _shop.Dispose();
+
+    [Fact]
+    public async Task Undo_AfterAnEviction_NamesWhatIsMissingAndFails()
+    {
+        foreach (var path in (string[])["a/1.jpg", "a/2.jpg", "a/3.jpg"]) await _shop.StoreAsync(path, Large(path));
+        var deletion = await _shop.RunAsync(0, "delete", "--prefix", "a/");
+        await _shop.StoreAsync("b.jpg", Shop.Image("first"));
+        await _shop.StoreAsync("b.jpg", Shop.Image("second"));
+
+        var output = await Shop.UndoAsync(deletion, exitCode: 1);
+
+        var restored = await _shop.Originals.ListAsync("a/", Cancel).Select(each => each.Path).ToListAsync(Cancel);
+        Assert.Contains(Assert.Single(((string[])["a/1.jpg", "a/2.jpg", "a/3.jpg"]).Except(restored)), output);
+        Assert.Contains("Restored 2 originals, and skipped 0. 1 are missing", output);
+    }
+
+    [Fact]
+    public async Task DeleteOne_WarnsOnlyIfTheTrashHasNoCopy()
+    {
+        await _shop.StoreAsync("kept.jpg", "lost.jpg");
+
+        var kept = await _shop.RunAsync(0, "delete", "kept.jpg");
+        await _shop.RunAsync(0, "trash", "keep", "0s", "--yes");
+        var lost = await _shop.RunAsync(0, "delete", "lost.jpg");
+
+        Assert.DoesNotContain("cannot be undone", kept);
+        Assert.Contains("cannot be undone", lost);
+    }
+
+    [Fact]
+    public async Task Undo_OfACommandThatEvictedItsOwnEntries_NamesThemAndFails()
+    {
+        await using var limited = await Service.StartAsync(
+            ["--kernels", "1"], $$"""{ "Edge": { "Originals": { "ReplacedBytesMax": {{12 << 20}} } } }""");
+        using var shop = new Shop(limited.Address, "shop");
+        foreach (var path in (string[])["a/1.jpg", "a/2.jpg"]) await shop.StoreAsync(path, Large(path));
+        shop.Write("3.jpg");
+
+        var deletion = await shop.RunAsync(
+            0, "import", shop.Disk.Path, "--prefix", "a/", "--delete", "--concurrency", "1");
+
+        Assert.Contains("a/1.jpg", await Shop.UndoAsync(deletion, exitCode: 1));
+        await shop.AssertStoredAsync("a/2.jpg", "a/3.jpg");
+    }
+
+    [Fact]
+    public async Task Undo_AfterAReplacementWhileTheClockWasAhead_IsPrinted()
+    {
+        await _shop.StoreAsync("a/1.jpg");
+        var clock = new ShiftedTime();
+        clock.Shift(TimeSpan.FromDays(365));
+        var options = Options.Create(new FileObjectStoreOptions { Folder = server.Service.Data["objects"] });
+        using (var store = new FileObjectStore(options, clock, () => Guid.CreateVersion7(clock.GetUtcNow())))
+        {
+            var library = new OriginalLibrary(store, clock);
+            foreach (var size in (int[])[1, 2])
+            {
+                var upload = new OriginalUpload("b.png", new byte[size], "png", "image/png", 1, 1);
+                await library.PutAsync(_shop.Tenant, upload, new() { UsesTrash = true }, Cancel);
+            }
+        }
+
+        await Shop.UndoAsync(await _shop.RunAsync(0, "delete", "--prefix", "a/"));
+
+        await _shop.AssertStoredAsync("a/1.jpg", "b.png");
+    }
+
+    [Fact]
+    public async Task Undo_AfterTheEntriesHaveExpired_Fails() => Assert.Contains(
+        "expired", await _shop.RunAsync(1, "trash", "restore", "--since", "9d", "--until", "8d"));
+
+    [Theory]
+    [InlineData("rename", "@new.jpg", "-old.jpg", "@new.jpg -old.jpg")]
+    [InlineData("rename", "new/", "old/", "new/1.jpg new/2.jpg old/1.jpg")]
+    [InlineData("rename", "new/", "old/", "new/1.jpg new/2.jpg new/same.jpg old/1.jpg old/3.jpg old/same.jpg")]
+    [InlineData("copy", "new/", "old/", "new/1.jpg old/1.jpg old/3.jpg")]
+    public async Task Overwriting_PrintsCommandsThatReturnEveryFile(string verb, string from, string to, string stored)
+    {
+        var paths = stored.Split(' ');
+        foreach (var path in paths) await _shop.StoreAsync(path, GetContent(path));
+
+        await Shop.UndoAsync(await _shop.RunAsync(0, verb, "--overwrite", "--", from, to));
+
+        await _shop.AssertStoredAsync(paths);
+        foreach (var path in paths) Assert.Equal(GetContent(path), await _shop.ReadAsync(path));
+
+        static byte[] GetContent(string path) => Shop.Image(Path.GetFileName(path) == "same.jpg" ? "same" : path);
+    }
+
+    [Fact]
+    public async Task Rename_ThatReplacesNothing_PrintsNoUndo()
+    {
+        await _shop.StoreAsync("a.jpg");
+
+        Assert.DoesNotContain("trash", await _shop.RunAsync(0, "rename", "a.jpg", "b.jpg", "--overwrite"));
+    }
+
+    [Fact]
+    public async Task Empty_WithAPrefixThatMatchesAnotherFolder_Warns()
+    {
+        await _shop.StoreAsync("shoes/1.jpg", "shoes-archive/2.jpg");
+        await _shop.Originals.DeletePrefixAsync("shoes", Cancel);
+
+        Assert.DoesNotContain("warning", await _shop.RunAsync(0, "trash", "empty", "--prefix", "shoes/", "--dry-run"));
+        string[] command = ["trash", "empty", "--prefix", "shoes"];
+        Assert.Contains("shoes-archive/", await _shop.RunOnTerminalAsync(1, "n", command));
+        Assert.Contains("shoes-archive/", await _shop.RunAsync(0, command));
+    }
+
+    // Three of these exceed the smallest bound of a trash.
+    private static byte[] Large(string name) => [.. Shop.Image(name), .. new byte[11 << 20]];
+}

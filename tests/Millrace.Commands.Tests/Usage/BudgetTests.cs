@@ -1,0 +1,62 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Millrace.Testing;
+using Millrace.Testing.Servers;
+
+namespace Millrace.Commands.Tests.Usage;
+
+/// <summary>Uses up a budget on a server with the default intervals.</summary>
+public sealed class BudgetTests
+{
+    private static readonly string[] Events = ["budget.exceeded", "budget.warning"];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task HardBudget_AlertsAndRejectsOnlyNewConversions()
+    {
+        using var data = new TemporaryDirectory();
+        await using var receiver = await EventReceiver.OpenAsync((_, _, _) => Task.CompletedTask);
+        await using var server = MillraceProcess.Start(
+            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"],
+            ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"));
+        using var client = await KeyedClient.ConnectAsync(server);
+        await RunAsync("pictures change first --unsigned");
+        await RunAsync($"endpoints put first app {receiver.Address} --types {string.Join(',', Events)}");
+        await RunAsync("budget put first 2");
+        var tenant = (await client.GetFromJsonAsync<JsonNode>("/v1/account", Cancel))!["id"];
+        string GetImage(int width) => $"GET /t/{tenant}/insecure/w:{width}/plain/original:///a.jpg";
+        string[] repeatable = ["PUT /v1/originals/a.jpg", GetImage(20), "POST /v1/jobs?width=20"];
+        string[] fresh = [GetImage(21), "POST /v1/jobs?width=21", "POST /v1/images:convert?width=21"];
+        foreach (var request in repeatable) Assert.Null(await GetProblemAsync(client, request));
+
+        await Wait.UntilAsync(() => receiver.Posts.Count >= 2, "both alerts arrive");
+
+        Assert.Equal(Events, receiver.Posts.Select(post => $"{post.Body.GetProperty("type")}").Order());
+        Assert.Equal(2, receiver.Posts.First().Body.GetProperty("data").GetProperty("used").GetInt32());
+        foreach (var request in repeatable.Reverse()) Assert.Null(await GetProblemAsync(client, request));
+        foreach (var request in fresh)
+            Assert.Equal("urn:millrace:problem:budget-exceeded", await GetProblemAsync(client, request));
+        await RunAsync("budget put first 2 --soft");
+        await Wait.UntilAsync(async () => await GetProblemAsync(client, fresh[0]) is null, "conversions resume");
+
+        async Task RunAsync(string command)
+        {
+            var result = await MillraceProcess.RunAsync([.. command.Split(' '), "--data", data.Path]);
+            Assert.True(result.ExitCode == 0, result.Errors);
+        }
+    }
+
+    private static async Task<string?> GetProblemAsync(HttpClient client, string line)
+    {
+        var parts = line.Split(' ');
+        using var request = new HttpRequestMessage(new(parts[0]), parts[1]);
+        if (parts[0] != "GET") request.Content = new ByteArrayContent(TestFiles.Photo(TestFiles.Photos[0]));
+        if (parts[1].StartsWith("/v1/jobs", StringComparison.Ordinal))
+            request.Headers.Add("Idempotency-Key", "width-" + line[^2..]);
+        using var response = await client.SendAsync(request, Cancel);
+        return response.IsSuccessStatusCode
+            ? null
+            : $"{(await response.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["type"]}";
+    }
+}

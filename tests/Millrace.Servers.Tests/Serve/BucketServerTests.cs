@@ -1,0 +1,193 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Millrace.Engines.Minio;
+using Millrace.Testing;
+using Millrace.Testing.Servers;
+using static Millrace.Servers.Tests.Serve.DataDirectories;
+
+namespace Millrace.Servers.Tests.Serve;
+
+/// <summary>Tests the backup and the recovery of a single server whose images are in a bucket.</summary>
+public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
+    : IClassFixture<BucketServerTests.Bucket>, IDisposable
+{
+    private const string BucketName = "photos";
+    private const string Store = "Storage__S3";
+    private const string Originals = "Storage__Originals__S3";
+
+    private readonly DataDirectories _all = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _all.Dispose();
+
+    [Theory]
+    [InlineData(Store)]
+    [InlineData(Originals)]
+    public async Task Backup_AfterAMigration_KeepsItsImagesUntilForced(string section)
+    {
+        await _all.ServeAsync("data", async client =>
+        {
+            await PutAsync(client, "a", "small", "trashed");
+            (await client.DeleteAsync("/v1/originals/trashed", Cancel)).EnsureSuccessStatusCode().Dispose();
+        });
+        UseBucket(section);
+        await _all.UploadAsync("data", "new");
+        await _all.RunAsync(0, "backup", "data");
+        await _all.RunInAsync(0, "data", "originals", "migrate");
+        var before = await _all.RunScriptAsync("find backup -type f -exec sha256sum {} +");
+
+        var errors = await _all.RunAsync(2, "backup", "data");
+
+        Assert.All(["--force", "3 images"], text => Assert.Contains(text, errors));
+        Assert.Equal(before, await _all.RunScriptAsync("find backup -type f -exec sha256sum {} +"));
+        await _all.RunAsync(0, "restore", "restored");
+        _all.Environment = [];
+        await _all.ServeAsync("restored", client => AssertOriginalsAsync(client, "a", "small"), "--accept-store");
+        await _all.RunAsync(0, "backup", "data", "--force");
+        Assert.Contains($"'{BucketName}/", await _all.RunInAsync(0, "data", "backup", _all["backup"]));
+    }
+
+    [Fact]
+    public async Task Backup_AfterAMigrationByRelease05_KeepsItsImages()
+    {
+        await _all.UploadAsync("data", "a");
+        await _all.RunAsync(0, "backup", "data");
+        UseBucket(Originals);
+        await _all.RunInAsync(0, "data", "originals", "migrate");
+        _all.Execute("data", "DELETE FROM objects WHERE key = 'original-migration'");
+
+        await _all.RunAsync(2, "backup", "data");
+        await _all.ShellAsync("rm data/objects/objects.db*");
+        await _all.RunAsync(2, "backup", "data");
+
+        Assert.Single(_all.Find("backup", "a"));
+    }
+
+    [Theory]
+    [InlineData(Store)]
+    [InlineData(Originals)]
+    public async Task Serve_WithoutItsBucket_StartsOnlyWhenTold(string section)
+    {
+        await _all.UploadAsync("data", "a");
+        UseBucket(section);
+        await _all.UploadAsync("data", "b");
+
+        _all.Environment = [.. _all.Environment, ($"{section}__Bucket", "")];
+        Assert.Contains("--accept-store", await _all.AssertNoStartAsync("data"));
+        _all.Environment = [];
+        Assert.Contains("--accept-store", await _all.AssertNoStartAsync("data"));
+        Assert.Contains("--accept-store", await _all.RunInAsync(1, "data", "doctor"));
+
+        await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"), "--accept-store");
+        await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"));
+    }
+
+    [Fact]
+    public async Task Backup_OfAServerWithoutALocalStore_RestoresItsTenantsKeysAndUsage()
+    {
+        UseBucket(Store);
+        await using var server = StartWithKeys("data");
+        using var client = await KeyedClient.ConnectAsync(server);
+        await PutAsync(client, "a");
+        using var image = new ByteArrayContent(GetImage("small"));
+        (await client.PostAsync("/v1/images:convert?width=4", image, Cancel)).EnsureSuccessStatusCode().Dispose();
+        await _all.RunAsync(0, "backup", "data");
+        await _all.RunAsync(0, "restore", "older");
+        await _all.RunInAsync(0, "data", "tenants", "create", "--name", "Acme");
+
+        Assert.Contains($"'{BucketName}/", await _all.RunInAsync(0, "data", "backup", _all["backup"]));
+        server.Kill();
+        await _all.RunAsync(2, "backup", "older");
+        Assert.Contains($"'{BucketName}/", await _all.RunInAsync(0, "restored", "restore", _all["backup"]));
+
+        await using var restored = StartWithKeys("restored");
+        using var reader = await ServiceProcess.ConnectAsync(restored);
+        reader.DefaultRequestHeaders.Authorization = client.DefaultRequestHeaders.Authorization;
+        await AssertOriginalsAsync(reader, "a");
+        await _all.RunInAsync(0, "restored", "tenants", "show", "Acme");
+        await Wait.UntilAsync(async () => await CountResultsAsync(reader) == 1, "the conversion is counted");
+        await _all.RunAsync(0, "backup", "restored");
+    }
+
+    [Fact]
+    public async Task NewServer_OnTheBucketOfALostOne_NamesTheTenantThatTheManualAdopts()
+    {
+        UseBucket(Store);
+        await using (var lost = StartWithKeys("lost"))
+        {
+            using var first = await KeyedClient.ConnectAsync(lost);
+            await PutAsync(first, "a");
+        }
+        await using var server = StartWithKeys("data");
+        using var client = await KeyedClient.ConnectAsync(server);
+        await Wait.UntilAsync(() => server.Errors.Contains("[1095]", StringComparison.Ordinal), "the server warns");
+        var tenant = UnknownTenant().Match(server.Errors).Groups[1].Value;
+
+        var commands = Documents.Blocks("operate/backup.md", "shell")
+            .Single(block => block.Contains("tenants create", StringComparison.Ordinal));
+        var output = await _all.RunScriptAsync(
+            commands.Replace("TENANT_ID", tenant, StringComparison.Ordinal)
+                .Replace("/var/lib/millrace", "data", StringComparison.Ordinal));
+
+        var key = ApiKey().Matches(output).MaxBy(match => match.Length)!.Value;
+        client.DefaultRequestHeaders.Authorization = new("Bearer", key);
+        await Wait.UntilAsync(() => IsAcceptedAsync(client), "the key is known");
+        await AssertOriginalsAsync(client, "a");
+        await _all.RunInAsync(1, "data", "tenants", "create", "--name", "Twice", "--id", tenant);
+        await _all.RunInAsync(1, "data", "tenants", "create", "--name", "Invalid", "--id", "../a");
+    }
+
+    private static async Task<bool> IsAcceptedAsync(HttpClient client)
+    {
+        using var response = await client.GetAsync("/v1/originals", Cancel);
+        return response.IsSuccessStatusCode;
+    }
+
+    private static async Task<long> CountResultsAsync(HttpClient client)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Cancel);
+        var report = await client.GetFromJsonAsync<JsonNode>("/v1/account/usage-report", Cancel);
+        return (long)report!["total"]!["results"]!;
+    }
+
+    [GeneratedRegex(@"\[1095\].*?(t-[a-z0-9]{22})", RegexOptions.Singleline)]
+    private static partial Regex UnknownTenant();
+
+    [GeneratedRegex(@"mr_[\w-]+")]
+    private static partial Regex ApiKey();
+
+    private MillraceProcess StartWithKeys(string data) => MillraceProcess.Start(
+        ["serve", "--urls", "http://127.0.0.1:0", "--data", _all[data], "--kernels", "1"], _all.Environment);
+
+    private void UseBucket(string section)
+    {
+        _all.Environment =
+        [
+            ($"{section}__Endpoint", bucket.Minio.Endpoint.AbsoluteUri), ($"{section}__Bucket", BucketName),
+            ($"{section}__Prefix", $"{bucket.TakeNumber()}/"), ("AWS_EC2_METADATA_DISABLED", "true"),
+            ("AWS_ACCESS_KEY_ID", MinioServer.AccessKey), ("AWS_SECRET_ACCESS_KEY", MinioServer.SecretKey),
+        ];
+        if (section == Originals) _all.Environment = [.. _all.Environment, ("Storage__Originals__Region", "local")];
+    }
+
+    /// <summary>A bucket in which each test has its own prefix.</summary>
+    public sealed class Bucket : IAsyncLifetime
+    {
+        private const string Policy = """
+            {"Version": "2012-10-17",
+             "Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::*"}]}
+            """;
+
+        private int _number;
+
+        internal MinioServer Minio { get; } = new();
+
+        public async ValueTask InitializeAsync() => await Minio.StartAsync(BucketName, Policy);
+
+        public ValueTask DisposeAsync() => Minio.DisposeAsync();
+
+        internal int TakeNumber() => Interlocked.Increment(ref _number);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Millrace.Testing;
+using Millrace.Testing.Servers;
+
+namespace Millrace.Servers.Tests.Serve;
+
+/// <summary>Runs a server with default settings on a disk of 200 MB.</summary>
+public sealed class SmallDiskTests
+{
+    private static readonly byte[] Photo = [.. TestFiles.Photo("p16-fossa.jpg"), .. new byte[4_200_000]];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Visitor_CannotFillTheDisk_AndDeletionsFreeAFullDisk()
+    {
+        using var data = new TemporaryDirectory();
+        const string mount = "mount -t tmpfs -o size=200m none \"$0\" && exec setpriv --bounding-set -all \"$@\"";
+        await using var server = MillraceProcess.Start(
+            "unshare", ["-rm", "sh", "-c", mount, data.Path, TestFiles.Executable, .. ServiceProcess.Arguments(data)],
+            []);
+        using var client = await ServiceProcess.ConnectAsync(server);
+        using var signed = await client.PostAsJsonAsync("/v1/originals:sign-upload", new { path = "avatar" }, Cancel);
+        var url = $"{(await signed.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["url"]}";
+        client.DefaultRequestHeaders.Add("Millrace-Tenant", "other");
+
+        for (var round = 0; round < 5; round++)
+        {
+            var statuses = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => PutAsync(client, url)));
+            Assert.Subset(new HashSet<int> { 200, 201, 429 }, statuses.ToHashSet());
+            Assert.Equal(201, await PutAsync(client, $"/v1/originals/{round}"));
+        }
+        await Wait.UntilAsync(async () => await PutAsync(client, url) == 200, "the visitor can upload again");
+
+        var count = 5;
+        while (await PutAsync(client, $"/v1/originals/{count}") == 201) count++;
+        await File.WriteAllBytesAsync($"/proc/{server.Id}/root{data["foreign"]}", new byte[10 << 20], Cancel);
+        for (var i = 0; i < count; i++)
+        {
+            using var deleted = await client.DeleteAsync($"/v1/originals/{i}", Cancel);
+            Assert.Equal(204, (int)deleted.StatusCode);
+        }
+        Assert.Equal(200, await PutAsync(client, url));
+    }
+
+    private static async Task<int> PutAsync(HttpClient client, string url)
+    {
+        using var content = new ByteArrayContent(Photo);
+        using var response = await client.PutAsync(url, content, Cancel);
+        return (int)response.StatusCode;
+    }
+}

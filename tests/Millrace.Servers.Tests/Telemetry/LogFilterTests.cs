@@ -1,0 +1,23 @@
+using Millrace.Testing;
+using Millrace.Testing.Servers;
+
+namespace Millrace.Servers.Tests.Telemetry;
+
+public sealed class LogFilterTests
+{
+    // The class has moved to another namespace since release 0.2.
+    private const string RequestLog = "Millrace.Edge.Telemetry.RequestLog";
+
+    [Fact]
+    public async Task LogLevel_ForAReleasedCategory_AppliesToTheMovedClass()
+    {
+        await using var service = await ServiceProcess.LaunchAsync(
+            ["--log", "json"], "{}",
+            ("Logging__LogLevel__Default", "None"), ($"Logging__LogLevel__{RequestLog}", "Information"));
+
+        await service.GetProblemAsync("not an image"u8.ToArray());
+
+        await Wait.UntilAsync(() => service.Process.Errors.Contains('\n'), "the request is logged");
+        Assert.Contains($"\"Category\":\"{RequestLog}\"", service.Process.Errors, StringComparison.Ordinal);
+    }
+}
