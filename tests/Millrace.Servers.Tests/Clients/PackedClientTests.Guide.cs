@@ -14,7 +14,8 @@ public sealed partial class PackedClientTests
     private const string GuidePrelude = """
         ip link set lo up
         trap 'status=$?; set +e; kill $(jobs -p) 2>/dev/null; wait; [ $status = 0 ] || tail ./*.log; exit $status' EXIT
-        coproc browser { exec node "$REPOSITORY/tests/Millrace.Servers.Tests/Pages/browser/open.mjs" first.jpg second.jpg; }
+        opener=$REPOSITORY/tests/Millrace.Servers.Tests/Pages/browser/open.mjs
+        coproc browser { exec node "$opener" first.jpg second.jpg; }
         xdg-open() { echo "$1" >&"${browser[1]}"; read -r visit <&"${browser[0]}"; echo "$visit" >>visits.jsonl; }
 
         """;
@@ -55,7 +56,8 @@ public sealed partial class PackedClientTests
         variables["Edge__Serving__DrainDelay"] = "00:00:00";
         // ASP.NET Core would otherwise write its keys to the home directory.
         variables["LOCALAPPDATA"] = directory;
-        var guide = File.ReadAllText(Path.Combine(TestFiles.Root, "tests/Millrace.Servers.Tests/Clients/shop-scenario.md"));
+        var guide = File.ReadAllText(
+            Path.Combine(TestFiles.Root, "tests/Millrace.Servers.Tests/Clients/shop-scenario.md"));
         var script = string.Concat(CodeBlock().Matches(guide).Select(ToCommands));
         // Kernels drop root privileges, which is impossible in a user namespace where root is the only user.
         string[] userOptions = Environment.UserName == "root" ? [] : ["--user", "--map-current-user", "--keep-caps"];

@@ -6,7 +6,8 @@ namespace Millrace.Servers.Tests.Dialects;
 /// <summary>Runs third-party URL builders. Each method returns one URL for each JSON request.</summary>
 internal static class UrlBuilders
 {
-    public static string Folder { get; } = Path.Combine(TestFiles.Root, "tests/Millrace.Servers.Tests/Dialects/builders");
+    public static string Folder { get; } =
+        Path.Combine(TestFiles.Root, "tests/Millrace.Servers.Tests/Dialects/builders");
 
     public static Task<string[]> ThumborLiteAsync(string key, IEnumerable<string> requests) =>
         RunAsync("node", "thumbor-lite.mjs", [key, .. requests]);
