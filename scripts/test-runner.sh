@@ -3,7 +3,7 @@
 
 # run_suites LOG-DIRECTORY FILTER…: the tests start while the linters and the native compiler are still running.
 run_suites() {
-  local jobs steps=()
+  local jobs total steps=()
   jobs=$(list_jobs)
   export TEST_LOGS=$1; shift
   rm -rf "$TEST_LOGS"; mkdir -p "$TEST_LOGS"
@@ -15,13 +15,34 @@ run_suites() {
     run_steps lint "${linters[@]}" & steps+=($!)
   fi
   if [ -n "$jobs" ]; then
-    say "running $(wc -l <<<"$jobs") test programs"
+    total=$(wc -l <<<"$jobs")
+    say "running $total test programs"
     # Unlike background jobs, the processes of xargs stop on Ctrl-C.
     # shellcheck disable=SC2016 # expanded by the inner shell
-    awk -v total="$(wc -l <<<"$jobs")" '{ print NR "/" total, $0 }' <<<"$jobs" |
+    release_jobs "$total" <<<"$jobs" |
       xargs -P 2 -I '{}' bash -euc '. scripts/test-runner.sh; run_program "$@"' bash '{}' "$@"
   fi
   [ ${#steps[@]} = 0 ] || wait "${steps[@]}"
+}
+
+# release_jobs TOTAL: numbers the lines of list_jobs, and prints each when it can run. Programs that need the native
+# kernels are printed after the compilation, so that they do not occupy a slot while they wait for it.
+release_jobs() {
+  local total=$1 number=0 job later=()
+  while read -r job; do
+    if needs_native "$job"; then later+=("$job"); else echo "$((++number))/$total $job"; fi
+  done
+  for job in "${later[@]}"; do
+    until [ -e "$TEST_LOGS/compiled" ]; do sleep 1; done
+    echo "$((++number))/$total $job"
+  done
+}
+
+# needs_native JOB: succeeds if this line of list_jobs starts native kernels or the precompiled service.
+needs_native() {
+  local suite name
+  read -r suite name _ <<<"$1"
+  [ "$suite" != quick ] && grep -qE '/Millrace(\.Kernel(\.Faulty)?)?\.csproj' "tests/$name/$name.csproj"
 }
 
 # run_steps GROUP FUNCTION…: runs each function with its own log, even if an earlier one fails.
@@ -43,14 +64,12 @@ run_program() {
   read -r number suite name selection <<<"$1"; shift
   log=$TEST_LOGS/$suite-$name.log
   tune_runtime
-  if [ "$suite" != quick ] && grep -qE '/Millrace(\.Kernel(\.Faulty)?)?\.csproj' "tests/$name/$name.csproj"; then
-    until [ -e "$TEST_LOGS/compiled" ]; do sleep 1; done
-    export TEST_NATIVE=1
-  fi
+  ! needs_native "$suite $name" || export TEST_NATIVE=1
   start=$SECONDS
   # --foreground lets Ctrl-C stop the program.
   # shellcheck disable=SC2086 # the selection has several words
   timeout --foreground --kill-after 30 "${TEST_SECONDS:-3000}" "artifacts/bin/$name/debug/$name" \
+    --results-directory "$TEST_LOGS" --report-xunit-junit --report-xunit-junit-filename "$suite-$name.xml" \
     --show-slowest-tests 40 $selection "$@" >"$log" 2>&1 || status=$?
   # Remove color codes, which the runner prints in some environments.
   sed -i 's/\x1b\[[0-9;]*m//g' "$log"
@@ -81,6 +100,23 @@ record_failure() {
 
 # sum_of WORD LOG…: adds up one total ("succeeded" or "failed") across the logs.
 sum_of() { awk -v word="$1:" '$1 == word && NF == 2 { sum += $2 } END { print sum + 0 }' /dev/null "${@:2}"; }
+
+# Writes the time of every class to classes.txt, and prints the slowest. The times exclude shared fixtures.
+print_class_times() {
+  local reports=("$TEST_LOGS"/*.xml)
+  [ -e "${reports[0]}" ] || return 0
+  awk -v RS='<' '
+    function attribute(name) {
+      match($0, " " name "=\"[^\"]*")
+      return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+    }
+    FNR == 1 { suite = FILENAME; sub(/.*\//, "", suite); sub(/-.*/, "", suite) }
+    $1 == "testcase" { seconds[sprintf("%-7s  %s", suite, attribute("classname"))] += attribute("time") }
+    END { for (class in seconds) printf "%5.0f s  %s\n", seconds[class], class }
+  ' "${reports[@]}" | sort -rn >"$TEST_LOGS/classes.txt"
+  say "the slowest classes (all are in $TEST_LOGS/classes.txt)"
+  head -n 10 "$TEST_LOGS/classes.txt"
+}
 
 # Prints each failed test with the first lines of its indented output, and then the totals.
 print_totals() {

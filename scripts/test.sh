@@ -15,7 +15,8 @@ long     Tests with the trait Length=long, which the other suites exclude. ./dev
 Every suite except quick installs its missing packages as root, and otherwise prints the installation command.
 FILTER is an xunit filter: --filter-class '*ThingTests' or --filter-method '*.Thing_*'.
 A test program that runs longer than TEST_SECONDS (default 3000) is stopped and counts as failed.
-The output ends with "N passed, N failed". The logs in artifacts/tests list the slowest tests.
+The output has the time of each program and of the slowest classes, and ends with "N passed, N failed". The logs in
+artifacts/tests list the slowest tests.
 TXT
 }
 
@@ -34,6 +35,7 @@ test_suites() {
   prepare_suites
   for suite in quick lint engines e2e; do is_selected "$suite" || omitted+=("$suite"); done
   run_suites "artifacts/tests/$(IFS=-; echo "${suites[*]}")" "$@"
+  print_class_times
   [ ${#omitted[@]} = 0 ] || say "suites that did not run: ${omitted[*]} (./dev test all includes them)"
   print_totals
 }
