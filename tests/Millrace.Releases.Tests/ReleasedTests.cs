@@ -4,28 +4,18 @@ using Millrace.Testing;
 namespace Millrace.Releases.Tests;
 
 /// <summary>
-/// Checks this build against the data that earlier releases wrote and against clients written for those releases.
-/// The suites are Python programs in tests/Released. <c>./dev released</c> runs them without the other tests.
+/// Checks this build against the data that an earlier release wrote and against a client written for that release.
+/// The suites are Python programs in tests/Released. Each release has a class, because classes run side by side.
 /// </summary>
-public sealed class ReleasedTests
+public abstract class ReleasedTests(string release)
 {
     private static readonly TimeSpan SuiteTimeout = TimeSpan.FromMinutes(10);
 
-    [Theory]
-    [InlineData("0.1-stored")]
-    [InlineData("0.2-stored")]
-    [InlineData("0.3-stored")]
-    [InlineData("0.4-stored")]
-    [InlineData("0.5-stored")]
-    public Task StoredData_FromEarlierRelease_IsReadUnchanged(string suite) => AssertPassesAsync(suite);
+    [Fact]
+    public Task StoredData_FromEarlierRelease_IsReadUnchanged() => AssertPassesAsync($"{release}-stored");
 
-    [Theory]
-    [InlineData("0.1-client")]
-    [InlineData("0.2-client")]
-    [InlineData("0.3-client")]
-    [InlineData("0.4-client")]
-    [InlineData("0.5-client")]
-    public Task Client_ForEarlierRelease_StillWorks(string suite) => AssertPassesAsync(suite);
+    [Fact]
+    public Task Client_ForEarlierRelease_StillWorks() => AssertPassesAsync($"{release}-client");
 
     private static async Task AssertPassesAsync(string suite)
     {
@@ -34,3 +24,13 @@ public sealed class ReleasedTests
         result.EnsureSuccess(suite);
     }
 }
+
+public sealed class Release01Tests() : ReleasedTests("0.1");
+
+public sealed class Release02Tests() : ReleasedTests("0.2");
+
+public sealed class Release03Tests() : ReleasedTests("0.3");
+
+public sealed class Release04Tests() : ReleasedTests("0.4");
+
+public sealed class Release05Tests() : ReleasedTests("0.5");
