@@ -1,5 +1,5 @@
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Victim.Caches;
 
 namespace Millrace.Edge.Tests.Delivery;

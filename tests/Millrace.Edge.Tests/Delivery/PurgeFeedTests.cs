@@ -3,7 +3,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;

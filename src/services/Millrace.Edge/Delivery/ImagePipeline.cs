@@ -3,7 +3,7 @@ using Millrace.Core.Purges;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;

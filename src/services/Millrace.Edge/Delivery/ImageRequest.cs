@@ -1,6 +1,6 @@
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 
 namespace Millrace.Edge.Delivery.Cache;
 

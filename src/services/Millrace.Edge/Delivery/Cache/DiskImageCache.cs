@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Directories;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 
 namespace Millrace.Edge.Delivery.Cache;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 
 namespace Millrace.Edge.Delivery.Cache;
 

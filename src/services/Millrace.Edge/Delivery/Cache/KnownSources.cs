@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 

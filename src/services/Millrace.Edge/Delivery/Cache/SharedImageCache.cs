@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Retries;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 
 namespace Millrace.Edge.Delivery.Cache;
 

@@ -1,4 +1,4 @@
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 
 namespace Millrace.Edge.Delivery.Cache;

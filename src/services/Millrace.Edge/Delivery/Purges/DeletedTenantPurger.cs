@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Identity.Following;
 
 namespace Millrace.Edge.Delivery.Purges;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Identity.Following;
 
 namespace Millrace.Edge.Delivery.Purges;

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Delivery.Purges.State;
+using Millrace.Edge.Delivery.PurgeState;
 
 namespace Millrace.Edge.Delivery.Purges;
 

@@ -1,6 +1,6 @@
 using Millrace.Core.Purges;
 
-namespace Millrace.Edge.Delivery.Purges.State;
+namespace Millrace.Edge.Delivery.PurgeState;
 
 /// <summary>
 /// Finds the latest purge that matches a cache entry, in a time that does not depend on the number of purges.

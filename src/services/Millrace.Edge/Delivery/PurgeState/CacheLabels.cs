@@ -1,6 +1,6 @@
 using Millrace.Core.Purges;
 
-namespace Millrace.Edge.Delivery.Purges.State;
+namespace Millrace.Edge.Delivery.PurgeState;
 
 /// <summary>The hashes by which a purge finds a cache entry. They are part of the stored format.</summary>
 /// <param name="Tenant">The hash of the tenant ID.</param>

@@ -1,6 +1,6 @@
 using Millrace.Core.Purges;
 
-namespace Millrace.Edge.Delivery.Purges.State;
+namespace Millrace.Edge.Delivery.PurgeState;
 
 /// <summary>Combines any number of purges into one filter, so that they share one scan of the cache.</summary>
 internal sealed class PurgeBatch : IPurgeFilter

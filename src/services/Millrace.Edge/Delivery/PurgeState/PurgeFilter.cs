@@ -1,6 +1,6 @@
 using Millrace.Core.Purges;
 
-namespace Millrace.Edge.Delivery.Purges.State;
+namespace Millrace.Edge.Delivery.PurgeState;
 
 /// <summary>Selects the cache entries that one or more purges remove.</summary>
 internal interface IPurgeFilter

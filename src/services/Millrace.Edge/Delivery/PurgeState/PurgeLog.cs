@@ -1,4 +1,4 @@
-namespace Millrace.Edge.Delivery.Purges.State;
+namespace Millrace.Edge.Delivery.PurgeState;
 
 /// <summary>
 /// Records purges in order, so that work that started before a purge cannot store its result afterward. The log is a

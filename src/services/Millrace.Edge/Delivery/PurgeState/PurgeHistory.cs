@@ -1,6 +1,6 @@
 using Millrace.Core.Purges;
 
-namespace Millrace.Edge.Delivery.Purges.State;
+namespace Millrace.Edge.Delivery.PurgeState;
 
 /// <summary>
 /// The purges that this edge has read from the feed. An entry in the shared cache records the position that its writer
