@@ -16,7 +16,7 @@ using Millrace.Management.Feed;
 using Millrace.Management.ImageUrls;
 using Millrace.Management.OpenApi;
 using Millrace.Management.Operators;
-using Millrace.Management.Regions.Api;
+using Millrace.Management.RegionApi;
 using Millrace.Management.Reports;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;

@@ -3,11 +3,12 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Management.Callers;
 using Millrace.Management.Feed;
 using Millrace.Management.Operators;
+using Millrace.Management.Regions;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
 
-namespace Millrace.Management.Regions.Api;
+namespace Millrace.Management.RegionApi;
 
 /// <summary>
 /// The region endpoints under <c>/admin/v1/regions</c>. Changes require the owner role, because a feed credential

@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Text.Json.Serialization;
+using Millrace.Management.Regions;
 
-namespace Millrace.Management.Regions.Api;
+namespace Millrace.Management.RegionApi;
 
 /// <summary>The request body for replacing a region's editable properties.</summary>
 internal record RegionPut

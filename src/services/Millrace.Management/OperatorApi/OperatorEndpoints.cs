@@ -2,10 +2,11 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Management.Callers;
+using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 
-namespace Millrace.Management.Operators.Api;
+namespace Millrace.Management.OperatorApi;
 
 /// <summary>
 /// The operator token endpoints under <c>/admin/v1/operators</c>. Operators who use OIDC are not managed here.
