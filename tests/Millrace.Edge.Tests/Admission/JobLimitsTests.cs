@@ -4,7 +4,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Admission;
 

@@ -5,7 +5,6 @@ using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;

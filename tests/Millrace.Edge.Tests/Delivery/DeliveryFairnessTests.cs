@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Urls;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Dialects;
 using Millrace.Testing;
 

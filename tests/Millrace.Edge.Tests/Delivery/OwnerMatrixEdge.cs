@@ -3,7 +3,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Plans;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Signing;
 using Millrace.Testing;

@@ -8,7 +8,6 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Objects;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Edge.Tests.Dispatch;
 using Millrace.Testing;
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Tests.Api.Account;

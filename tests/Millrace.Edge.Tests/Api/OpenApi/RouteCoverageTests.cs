@@ -3,8 +3,6 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Webhooks;
-using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Http.Callers;
 
 namespace Millrace.Edge.Tests.Api.OpenApi;
 

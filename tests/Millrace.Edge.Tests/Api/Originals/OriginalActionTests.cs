@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using Millrace.Core.Identity;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Api.Originals.OriginalsServer;
 

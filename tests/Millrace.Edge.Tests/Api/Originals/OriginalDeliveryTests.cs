@@ -3,8 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Tests.Delivery;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Originals;

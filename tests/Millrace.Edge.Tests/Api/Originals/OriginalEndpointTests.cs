@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Jobs;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Api.Originals.OriginalsServer;
 

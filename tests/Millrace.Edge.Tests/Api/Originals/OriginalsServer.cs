@@ -4,8 +4,6 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
-using Millrace.Edge.Tests.Delivery;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 

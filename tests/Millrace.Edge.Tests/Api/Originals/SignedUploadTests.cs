@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Objects;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Api.Originals.OriginalsServer;
 

@@ -6,8 +6,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
-using Millrace.Edge.Tests.Delivery;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Api.Originals.OriginalsServer;
 

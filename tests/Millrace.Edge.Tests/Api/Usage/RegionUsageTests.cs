@@ -4,9 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Edge.Tests.Dispatch;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Usage;

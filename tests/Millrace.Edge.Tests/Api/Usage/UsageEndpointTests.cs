@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Edge.Internal;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Edge.Tests.Dispatch;
 
 namespace Millrace.Edge.Tests.Api.Usage;

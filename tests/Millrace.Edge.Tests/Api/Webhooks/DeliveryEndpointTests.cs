@@ -2,7 +2,6 @@ using System.Net;
 using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Http.Problems;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Api.Webhooks;

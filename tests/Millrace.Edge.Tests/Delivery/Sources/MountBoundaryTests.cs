@@ -4,7 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Tests.Api.Jobs;
-using Millrace.Edge.Tests.Http.Callers;
 using Millrace.Imaging.Dialects;
 using Millrace.Testing;
 

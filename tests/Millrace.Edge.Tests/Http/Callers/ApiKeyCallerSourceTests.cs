@@ -1,6 +1,5 @@
 using System.Net;
 using Millrace.Core.Identity;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;

@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
-using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 

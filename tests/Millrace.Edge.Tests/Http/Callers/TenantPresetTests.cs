@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;

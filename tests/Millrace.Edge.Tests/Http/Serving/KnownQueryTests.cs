@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Internal;
-using Millrace.Edge.Tests.Api.Jobs;
 
 namespace Millrace.Edge.Tests.Http.Serving;
 

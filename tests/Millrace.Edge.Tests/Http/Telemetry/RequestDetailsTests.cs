@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Text;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Edge.Tests.Delivery;
 using Millrace.Edge.Tests.Dispatch;
 using Millrace.Imaging.Conversions;

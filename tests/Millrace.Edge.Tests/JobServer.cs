@@ -26,7 +26,7 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;
 
-namespace Millrace.Edge.Tests.Api.Jobs;
+namespace Millrace.Edge.Tests;
 
 /// <summary>
 /// An edge with durable jobs, an in-memory object store and an in-memory queue. The test acts as the worker.

@@ -2,7 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 
-namespace Millrace.Edge.Tests.Delivery;
+namespace Millrace.Edge.Tests;
 
 /// <summary>A response that has been read completely, so that it does not need to be disposed.</summary>
 internal sealed record ImageReply(int Status, byte[] Body, IReadOnlyDictionary<string, string> Headers)

@@ -2,11 +2,10 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Webhooks;
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Identity.Following;
 using Millrace.Testing;
 
-namespace Millrace.Edge.Tests.Http.Callers;
+namespace Millrace.Edge.Tests;
 
 /// <summary>
 /// An edge that requires API keys, with tenants and keys in every state. One tenant owns data that the others must not

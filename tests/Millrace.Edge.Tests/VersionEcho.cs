@@ -3,7 +3,7 @@ using System.Text.Json;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Edge.Tests.Delivery;
+namespace Millrace.Edge.Tests;
 
 /// <summary>
 /// A fake converter whose result shows which source image and watermark it was made from. The width of a test image
