@@ -2,6 +2,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission.State;
+using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Admission;
@@ -69,16 +70,4 @@ internal sealed class AdmissionPermit(AdmissionGate gate, TenantLimits? plan, Im
     /// </summary>
     internal void CancelAsShed() => ThreadPool.UnsafeQueueUserWorkItem(
         static shed => shed.Cancel(), _shed, preferLocal: false);
-}
-
-/// <summary>Reserves memory for an image that is being read, within limits that the implementation defines.</summary>
-internal interface IByteGrant
-{
-    /// <summary>The limits that apply to the image.</summary>
-    ImageLimits Limits { get; }
-
-    /// <summary>
-    /// Ensures that the given total number of bytes is reserved. Returns an error if the bytes cannot be reserved.
-    /// </summary>
-    Problem? Reserve(long bytesTotal);
 }

@@ -1,5 +1,4 @@
 using Millrace.Core.Objects;
-using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Millrace.Core.Buffers;
-using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Http.Uploads;

@@ -1,5 +1,3 @@
-using Millrace.Edge.Admission;
-
 namespace Millrace.Edge.Http.Uploads;
 
 /// <summary>A grant that can wait for memory instead of failing.</summary>

@@ -1,4 +1,3 @@
-using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Http.Uploads;

@@ -3,9 +3,10 @@ using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Text;
 
-namespace Millrace.Edge.Http.Uploads;
+namespace Millrace.Edge.Conversion;
 
 /// <summary>
 /// Reads the source image and watermark from a request body. Disposing the instance releases any buffers that
