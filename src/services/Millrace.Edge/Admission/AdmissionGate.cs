@@ -37,7 +37,7 @@ internal sealed class AdmissionGate
         _slots = new TenantSlots(capacity.GetLimits(TimeSpan.Zero));
         (_capacity, _images, _metrics, _time) = (capacity, images, metrics, time);
         _start = time.GetTimestamp();
-        metrics.RegisterGauges(() => Tenants, () => capacity.Edges, () => Limits);
+        metrics.RegisterGauges(() => Tenants, () => capacity.Edges, () => Limits, () => State);
     }
 
     /// <summary>The limits that currently apply.</summary>

@@ -31,8 +31,14 @@ internal sealed class AdmissionMetrics
     /// <param name="tenants">Returns the number of tracked tenants.</param>
     /// <param name="edges">Returns the number of edges that share tenant limits.</param>
     /// <param name="limits">Returns the edge's current limits.</param>
-    public void RegisterGauges(Func<int> tenants, Func<int> edges, Func<AdmissionLimits> limits)
+    /// <param name="state">Returns the edge's current load.</param>
+    public void RegisterGauges(
+        Func<int> tenants, Func<int> edges, Func<AdmissionLimits> limits, Func<AdmissionState> state)
     {
+        _meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => state().InFlight, "{request}",
+            "Requests that have been accepted and are still in progress.");
+        _meter.CreateObservableUpDownCounter("millrace.edge.bytes_held", () => state().BytesHeld, "By",
+            "Request body bytes buffered or reserved by requests in flight.");
         _meter.CreateObservableGauge("millrace.admission.requests_max", () => limits().RequestsMax, "{request}",
             "Current limit on concurrent requests, which follows the workers' capacity unless it is configured.");
         _meter.CreateObservableGauge("millrace.admission.buffer_max", () => limits().BytesMax, "By",

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Millrace.Core.Telemetry;
-using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 
@@ -28,7 +27,7 @@ internal sealed class EdgeMetrics
     private readonly Histogram<double> _queueWait;
     private readonly Histogram<double> _conversion;
 
-    public EdgeMetrics(IMeterFactory meters, AdmissionGate gate)
+    public EdgeMetrics(IMeterFactory meters)
     {
         var meter = meters.Create(MeterName);
         _requests = meter.CreateCounter<long>(
@@ -44,10 +43,6 @@ internal sealed class EdgeMetrics
             meter, "millrace.edge.queue.wait", "Time spent waiting for a free kernel.");
         _conversion = CreateDurationHistogram(
             meter, "millrace.edge.conversion.duration", "Time spent converting images, by source and output format.");
-        meter.CreateObservableUpDownCounter("millrace.edge.in_flight", () => gate.State.InFlight, "{request}",
-            "Requests that have been accepted and are still in progress.");
-        meter.CreateObservableUpDownCounter("millrace.edge.bytes_held", () => gate.State.BytesHeld, "By",
-            "Request body bytes buffered or reserved by requests in flight.");
     }
 
     /// <summary>Records a request that returned a converted image.</summary>
