@@ -4,6 +4,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;

@@ -13,7 +13,7 @@ internal static class LogCategories
         ["Millrace.Edge.Api.Jobs.Cleanup.JobSweep"] = "Millrace.Edge.Jobs.JobSweep",
         ["Millrace.Edge.Api.Jobs.JobAcceptance"] = "Millrace.Edge.Jobs.JobAcceptance",
         ["Millrace.Edge.Api.Jobs.JobEndpoint"] = "Millrace.Edge.Jobs.JobEndpoint",
-        ["Millrace.Edge.Api.Jobs.JobErrorHandler"] = "Millrace.Edge.Jobs.JobErrorHandler",
+        ["Millrace.Edge.Api.Requests.ApiErrorHandler"] = "Millrace.Edge.Jobs.JobErrorHandler",
         ["Millrace.Edge.Api.Usage.UsageEndpoint"] = "Millrace.Edge.Usage.UsageEndpoint",
         ["Millrace.Edge.Api.Webhooks.DeliveryEndpoint"] = "Millrace.Edge.Webhooks.DeliveryEndpoint",
         ["Millrace.Edge.Conversion.ConversionStage"] = "Millrace.Edge.Convert.ConversionStage",

@@ -1,5 +1,5 @@
 using Millrace.Core.Membership;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Health;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Members;

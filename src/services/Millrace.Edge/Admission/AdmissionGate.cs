@@ -13,6 +13,9 @@ namespace Millrace.Edge.Admission;
 /// </summary>
 internal sealed class AdmissionGate
 {
+    /// <summary>For a request that waits for no conversion, so that only the request and byte limits apply.</summary>
+    public static readonly TimeSpan UnlimitedWait = TimeSpan.FromDays(1);
+
     // All tenants without limits have the same weight.
     private const long OpenWeight = 1;
 

@@ -1,6 +1,7 @@
 using CsCheck;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
 

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Poison;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Problems;

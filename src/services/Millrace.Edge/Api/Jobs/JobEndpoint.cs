@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Jobs;
@@ -13,7 +14,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// <c>DELETE /v1/jobs/{id}</c>. Jobs of other tenants are reported as not found.
 /// </summary>
 internal sealed partial class JobEndpoint(
-    JobErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, ITicketQueue queue,
+    ApiErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, ITicketQueue queue,
     IOptions<JobsOptions> options, TimeProvider time, ILogger<JobEndpoint> log)
 {
     private const int LimitDefault = 20;
@@ -25,17 +26,17 @@ internal sealed partial class JobEndpoint(
     /// result.
     /// </summary>
     public Task GetAsync(HttpContext context) =>
-        errors.HandleAsync(context, JobCall.Look, http => HandleGetAsync(http, mayRedirect: true));
+        errors.HandleAsync(context, ApiCall.Look, http => HandleGetAsync(http, mayRedirect: true));
 
     /// <summary>Returns a job as JSON, whatever its state and the Accept header.</summary>
     public Task GetStatusAsync(HttpContext context) =>
-        errors.HandleAsync(context, JobCall.Look, http => HandleGetAsync(http, mayRedirect: false));
+        errors.HandleAsync(context, ApiCall.Look, http => HandleGetAsync(http, mayRedirect: false));
 
     /// <summary>Returns the tenant's jobs, newest first.</summary>
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Look, HandleListAsync);
+    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Look, HandleListAsync);
 
     /// <summary>Cancels a job that no worker has started.</summary>
-    public Task CancelAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Cancel, HandleCancelAsync);
+    public Task CancelAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Cancel, HandleCancelAsync);
 
     private async Task<Problem?> HandleGetAsync(HttpContext context, bool mayRedirect)
     {
@@ -74,7 +75,7 @@ internal sealed partial class JobEndpoint(
         var cursor = query["cursor"].ToString();
         if (cursor.Length > 0 && JobKeys.ParseId(cursor) is null)
             return InvalidParameter("cursor", "the value of 'next' from a previous response");
-        var page = await list.ReadAsync(JobErrorHandler.GetTenant(context), cursor, limit, context.RequestAborted);
+        var page = await list.ReadAsync(ApiErrorHandler.GetTenant(context), cursor, limit, context.RequestAborted);
         await JobResponse.WriteAsync(context, page.Jobs, page.Next);
         return null;
     }
@@ -123,7 +124,7 @@ internal sealed partial class JobEndpoint(
     {
         var text = context.Request.RouteValues["id"] as string;
         var view = Guid.TryParseExact(text, "D", out var id)
-            ? await views.FindAsync(JobErrorHandler.GetTenant(context), id, context.RequestAborted)
+            ? await views.FindAsync(ApiErrorHandler.GetTenant(context), id, context.RequestAborted)
             : null;
         return (view, view is null ? Problem.Create(ProblemKinds.JobNotFound) : null);
     }

@@ -1,6 +1,7 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Api.Operations;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Web.OpenApi;
 using static Millrace.Web.OpenApi.Schemas;
@@ -23,12 +24,6 @@ internal static class JobOperations
             "Prefer", "Set to respond-async to convert the image as a durable job. The response is then the same as "
             + $"for {JobResponse.Path}.")),
     };
-
-    /// <summary>The errors of a request that names its source.</summary>
-    public static ProblemKind[] SourceProblems =>
-    [
-        ProblemKinds.SourceRefused, ProblemKinds.SourceNotFound, ProblemKinds.SourceFailed, ProblemKinds.SourceTimedOut,
-    ];
 
     public static Operation ConvertSource =>
         WithSource(ConvertOperations.Convert, "convertSource", "Convert a stored or remote image");
@@ -123,7 +118,7 @@ internal static class JobOperations
             NamedSourceEndpoint.Parameter, "original:///PATH, upload:ID, or the URL of an allowed source.",
             isRequired: true)),
         Body = null,
-        Problems = upload.Problems.Union([.. SourceProblems, ProblemKinds.StoreUnavailable]),
+        Problems = upload.Problems.Union([.. ProblemKinds.ForNamedSource, ProblemKinds.StoreUnavailable]),
     };
 
     private static Response Job(int status, string description) => new(status, description, typeof(JobDto));

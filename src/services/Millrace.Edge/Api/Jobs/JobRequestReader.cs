@@ -3,6 +3,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Telemetry;

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;

@@ -10,6 +10,7 @@ using Millrace.Core.Jobs;
 using Millrace.Edge.Api.Jobs.Cleanup;
 using Millrace.Edge.Api.Jobs.Recovery;
 using Millrace.Edge.Api.Operations;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
@@ -33,7 +34,8 @@ public static class JobsComposition
         services.AddHttpSourceFetcher();
         services.TryAddSingleton<JobRepository>();
         services.AddSingleton<JobMetrics>();
-        services.AddSingleton<JobErrorHandler>();
+        services.AddSingleton<ApiMetrics>();
+        services.AddSingleton<ApiErrorHandler>();
         services.AddSingleton<JobViewReader>();
         services.AddSingleton<JobList>();
         services.AddSingleton<JobDraftFactory>();

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
@@ -46,9 +47,9 @@ internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, JobSourceRead
         {
             return await sources.ReadAsync(context, source, permit, deadline, stills);
         }
-        catch (Exception exception) when (JobErrorHandler.IsStoreFailure(exception))
+        catch (Exception exception) when (ApiErrorHandler.IsStoreFailure(exception))
         {
-            return new(null, JobErrorHandler.StoreUnavailable);
+            return new(null, ApiErrorHandler.StoreUnavailable);
         }
     }
 }

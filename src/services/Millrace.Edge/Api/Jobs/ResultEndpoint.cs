@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
@@ -14,16 +15,16 @@ namespace Millrace.Edge.Api.Jobs;
 /// Handles <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>. Returns a stored result or a byte range of it. For
 /// a failed transform, returns the same error as an interactive request.
 /// </summary>
-internal sealed class ResultEndpoint(JobErrorHandler errors, JobViewReader views, IObjectStore store, TimeProvider time)
+internal sealed class ResultEndpoint(ApiErrorHandler errors, JobViewReader views, IObjectStore store, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Fetch, HandleCoreAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Fetch, HandleCoreAsync);
 
     private async Task<Problem?> HandleCoreAsync(HttpContext context)
     {
         var view = Guid.TryParseExact(context.Request.RouteValues["id"] as string, "D", out var id)
-            ? await views.FindAsync(JobErrorHandler.GetTenant(context), id, context.RequestAborted)
+            ? await views.FindAsync(ApiErrorHandler.GetTenant(context), id, context.RequestAborted)
             : null;
         if (view is null) return Problem.Create(ProblemKinds.JobNotFound);
         if (GetResultName(context, view.Record) is not { } name) return UnknownResult(view.Record);

@@ -3,6 +3,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Uploads;
 
@@ -14,14 +15,12 @@ namespace Millrace.Edge.Api.Jobs;
 /// these checks.
 /// </summary>
 internal sealed class SubmitEndpoint(
-    JobErrorHandler errors, JobRequestReader reader, OpenJobLimiter open, AdmissionGate gate, JobDraftFactory drafts,
+    ApiErrorHandler errors, JobRequestReader reader, OpenJobLimiter open, AdmissionGate gate, JobDraftFactory drafts,
     JobAcceptance acceptance, JobViewReader views)
 {
-    // A job submission does not wait for a conversion, so only the request and byte limits apply to its admission.
-    internal static readonly TimeSpan UnlimitedWait = TimeSpan.FromDays(1);
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(1);
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Submit, SubmitAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Submit, SubmitAsync);
 
     private async Task<Problem?> SubmitAsync(HttpContext context)
     {
@@ -50,7 +49,7 @@ internal sealed class SubmitEndpoint(
         HttpContext context, Caller caller, JobRequest? head, string? key)
     {
         var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
-        using var permit = gate.Enter(caller, Lane.Bulk, bytes, UnlimitedWait, out var problem);
+        using var permit = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait, out var problem);
         if (permit is null) return (default, problem);
         var (request, reading) = await reader.ReadBodyAsync(context, head, permit);
         using var upload = reading.Upload;

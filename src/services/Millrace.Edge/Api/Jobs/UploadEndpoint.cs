@@ -6,6 +6,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
@@ -19,12 +20,12 @@ namespace Millrace.Edge.Api.Jobs;
 /// admission control, so that the object store can retry the write. Interrupted uploads cannot be resumed.
 /// </summary>
 internal sealed class UploadEndpoint(
-    JobErrorHandler errors, IObjectStore store, BodyReader body, AdmissionGate gate, ImageLimits limits,
+    ApiErrorHandler errors, IObjectStore store, BodyReader body, AdmissionGate gate, ImageLimits limits,
     IOptions<JobsOptions> options, IOptions<ConvertOptions> convert, TimeProvider time)
 {
     public const string Path = "/v1/uploads";
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Upload, HandleCoreAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Upload, HandleCoreAsync);
 
     private async Task<Problem?> HandleCoreAsync(HttpContext context)
     {
@@ -44,7 +45,7 @@ internal sealed class UploadEndpoint(
     private async Task<Problem?> StoreAsync(HttpContext context, Caller caller, MediaKind media)
     {
         var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
-        using var admitted = gate.Enter(caller, Lane.Bulk, bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
+        using var admitted = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);

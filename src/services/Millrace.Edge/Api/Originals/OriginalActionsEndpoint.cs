@@ -3,7 +3,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 
@@ -71,7 +70,7 @@ internal sealed class OriginalActionsEndpoint(
         }
         source ??= await new PathFallback(library, caller.Tenant, aborted).FindSourceAsync(move);
         if (source is null) return Problem.Create(OriginalProblems.NotFound);
-        using var admitted = gate.Enter(caller, Lane.Bulk, source.Bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
+        using var admitted = gate.Enter(caller, Lane.Bulk, source.Bytes, AdmissionGate.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var upload = OriginalUpload.From(source, move.Path, await library.ReadAsync(caller.Tenant, source, aborted));
         upload = upload with { MovedFrom = source, Request = request, MoveSource = from };

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
@@ -11,14 +11,14 @@ namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Handles <c>PUT</c>, <c>GET</c>, <c>HEAD</c> and <c>DELETE /v1/originals/{path}</c>.</summary>
 internal sealed partial class OriginalEndpoint(
-    JobErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
+    ApiErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
     ILogger<OriginalEndpoint> log)
 {
-    public Task PutAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, HandlePutAsync);
+    public Task PutAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandlePutAsync);
 
-    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, HandleGetAsync);
+    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandleGetAsync);
 
-    public Task DeleteAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, HandleDeleteAsync);
+    public Task DeleteAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandleDeleteAsync);
 
     private async Task<Problem?> HandlePutAsync(HttpContext context)
     {

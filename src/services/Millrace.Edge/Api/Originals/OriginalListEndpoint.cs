@@ -5,18 +5,18 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 
 namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Handles <c>GET /v1/originals</c>. A cursor is the last path or folder of a page, in Base64url.</summary>
-internal sealed class OriginalListEndpoint(JobErrorHandler errors, OriginalLibraries libraries)
+internal sealed class OriginalListEndpoint(ApiErrorHandler errors, OriginalLibraries libraries)
 {
     public const int LimitDefault = 100;
     public const int LimitMax = 1_000;
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, ListAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, ListAsync);
 
     /// <summary>Reads the size of a page. Returns an error if it is invalid.</summary>
     public static Problem? ReadLimit(IQueryCollection query, out int limit)

@@ -1,7 +1,6 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Api;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 using Millrace.Web.OpenApi;
@@ -131,7 +130,7 @@ internal static class OriginalOperations
         Body = document => JsonRequest(document.AddSchema("CopyOriginalRequest", DescribeCopy(
             "original:///PATH, upload:ID, or the URL of an allowed source.",
             (UploadRules.RemoveLocationName, Flag(Removal))))),
-        Problems = [.. JobOperations.SourceProblems, .. Put.Problems],
+        Problems = [.. ProblemKinds.ForNamedSource, .. Put.Problems],
     };
 
     public static Operation Move => new("moveOriginal", "Give an original another path, atomically", Stored)

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
 

@@ -4,6 +4,7 @@ using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
@@ -30,7 +31,7 @@ internal sealed class OriginalUploader(
         if (media == MediaKind.Raw && length > order.BytesMax) return HashedBuffer.TooManyBytes(order.BytesMax);
         using var admitted = gate.Enter(
             AuthenticatedCaller.From(context).Caller, Lane.Bulk, length ?? HashedBuffer.InitialBytes,
-            SubmitEndpoint.UnlimitedWait, out var refusal);
+            AdmissionGate.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
@@ -47,7 +48,7 @@ internal sealed class OriginalUploader(
     {
         using var admitted = gate.Enter(
             AuthenticatedCaller.From(context).Caller, Lane.Bulk, HashedBuffer.InitialBytes,
-            SubmitEndpoint.UnlimitedWait, out var refusal);
+            AdmissionGate.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
@@ -76,7 +77,7 @@ internal sealed class OriginalUploader(
         if (verdict.Failure is { } failure)
             return (null, Problem.Create(ProblemKinds.FromFailure(failure), verdict.Reason));
         if (rules.Check(verdict.Header!) is { } forbidden) return (null, forbidden);
-        var (tenant, trace) = (JobErrorHandler.GetTenant(context), EdgeActivities.GetTraceParent(context.Request));
+        var (tenant, trace) = (ApiErrorHandler.GetTenant(context), EdgeActivities.GetTraceParent(context.Request));
         return (verdict.Header, await truncation.CheckOriginalAsync(tenant, upload, verdict.Header!, trace));
     }
 

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
@@ -19,7 +19,7 @@ namespace Millrace.Edge.Api.Originals;
 /// but is authorized by an API key, and does not depend on the tenant's dialects and presets.
 /// </summary>
 internal sealed class PreviewEndpoint(
-    JobErrorHandler errors, OriginalLibraries libraries, ImageUrlHandler images, ImageLimits limits)
+    ApiErrorHandler errors, OriginalLibraries libraries, ImageUrlHandler images, ImageLimits limits)
 {
     private static readonly Dictionary<string, Transform> Sizes = new(StringComparer.Ordinal)
     {
@@ -27,7 +27,7 @@ internal sealed class PreviewEndpoint(
         ["large"] = TransformParser.Parse("width=1600&height=1200&format=webp&frames=1").Transform!,
     };
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, ServeAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, ServeAsync);
 
     private async Task<Problem?> ServeAsync(HttpContext context)
     {

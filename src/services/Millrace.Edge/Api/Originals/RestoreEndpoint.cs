@@ -4,7 +4,6 @@ using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 
@@ -54,7 +53,7 @@ internal sealed class RestoreEndpoint(
         if (path != entry.Original.Path && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } forbidden)
             return forbidden;
         using var admitted = gate.Enter(
-            caller, Lane.Bulk, entry.Original.Bytes, SubmitEndpoint.UnlimitedWait, out var refusal);
+            caller, Lane.Bulk, entry.Original.Bytes, AdmissionGate.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var (result, problem) = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
         if (problem is null) await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
@@ -80,7 +79,7 @@ internal sealed class RestoreEndpoint(
             caller.Tenant, query with { IsOldestFirst = query.Since is not null, IncludesEvicted = true }, aborted));
         var entries = page.Entries.Where(entry => !entry.IsEvicted).DistinctBy(entry => entry.Original.Path).ToList();
         using var admitted = gate.Enter(
-            caller, Lane.Bulk, entries.Sum(entry => entry.Original.Bytes), SubmitEndpoint.UnlimitedWait,
+            caller, Lane.Bulk, entries.Sum(entry => entry.Original.Bytes), AdmissionGate.UnlimitedWait,
             out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var (restored, problems) = await RestoreEntriesAsync(caller, request, entries, aborted);

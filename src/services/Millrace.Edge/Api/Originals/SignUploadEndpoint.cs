@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Imaging.Formats;
@@ -14,12 +14,12 @@ namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
 internal sealed class SignUploadEndpoint(
-    JobErrorHandler errors, UploadTokens tokens, BodyReader body, ImageLimits limits, IRegionDirectory regions,
+    ApiErrorHandler errors, UploadTokens tokens, BodyReader body, ImageLimits limits, IRegionDirectory regions,
     IOptions<ConvertOptions> convert, TimeProvider time)
 {
     public const string Path = OriginalRequest.Path + ":sign-upload";
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, SignAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, SignAsync);
 
     private async Task<Problem?> SignAsync(HttpContext context)
     {

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Regions;
@@ -13,13 +13,13 @@ namespace Millrace.Edge.Api.Originals;
 /// had sent it, so revoking the key or suspending the tenant also disables the URL.
 /// </summary>
 internal sealed class SignedUploadEndpoint(
-    JobErrorHandler errors, UploadTokens tokens, OriginalUploader uploader, ICallerSource callers, RateGate rates,
+    ApiErrorHandler errors, UploadTokens tokens, OriginalUploader uploader, ICallerSource callers, RateGate rates,
     IRegionDirectory regions, TimeProvider time)
 {
     public const string Path = "/v1/signed-uploads";
     public const string Token = "token";
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, UploadAsync);
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, UploadAsync);
 
     private async Task<Problem?> UploadAsync(HttpContext context)
     {

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Api;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 
@@ -12,7 +12,7 @@ namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Handles <c>GET /v1/originals:trash</c>, <c>POST :empty-trash</c> and <c>:configure-trash</c>.</summary>
 internal sealed partial class TrashEndpoint(
-    JobErrorHandler errors, OriginalActions actions, OriginalLibraries libraries, IOptions<OriginalsOptions> options,
+    ApiErrorHandler errors, OriginalActions actions, OriginalLibraries libraries, IOptions<OriginalsOptions> options,
     ILogger<TrashEndpoint> log)
 {
     public static readonly long KeepSecondsMax = (long)OriginalTrash.KeepMax.TotalSeconds;
@@ -24,7 +24,7 @@ internal sealed partial class TrashEndpoint(
         (_, value) => value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var seconds)
             && seconds <= KeepSecondsMax ? new(seconds) : null);
 
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Originals, async _ =>
+    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, async _ =>
     {
         var caller = AuthenticatedCaller.From(context).Caller;
         if (OriginalListEndpoint.ReadLimit(context.Request.Query, out var limit) is { } badLimit) return badLimit;

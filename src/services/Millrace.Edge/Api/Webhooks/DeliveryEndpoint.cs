@@ -5,7 +5,7 @@ using Millrace.Core.Api;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Webhooks;
@@ -16,7 +16,7 @@ namespace Millrace.Edge.Api.Webhooks;
 /// reported as not found.
 /// </summary>
 internal sealed partial class DeliveryEndpoint(
-    JobErrorHandler errors, IObjectStore store, WebhookObjects objects, TimeProvider time,
+    ApiErrorHandler errors, IObjectStore store, WebhookObjects objects, TimeProvider time,
     ILogger<DeliveryEndpoint> log)
 {
     /// <summary>The path of the deliveries collection.</summary>
@@ -27,10 +27,10 @@ internal sealed partial class DeliveryEndpoint(
     private const string Replay = ":replay";
 
     /// <summary>Returns the tenant's deliveries, newest job first.</summary>
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Webhooks, HandleListAsync);
+    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, HandleListAsync);
 
     /// <summary>Returns a delivery and its attempts.</summary>
-    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Webhooks, async inner =>
+    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, async inner =>
     {
         var (delivery, problem) = await FindAsync(inner, GetRouteId(inner));
         if (delivery is null) return problem;
@@ -39,7 +39,7 @@ internal sealed partial class DeliveryEndpoint(
     });
 
     /// <summary>Schedules a message to be sent again, regardless of its current state.</summary>
-    public Task ReplayAsync(HttpContext context) => errors.HandleAsync(context, JobCall.Webhooks, async inner =>
+    public Task ReplayAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, async inner =>
     {
         if (!GetRouteId(inner).EndsWith(Replay, StringComparison.Ordinal)) return Problem.Create(ProblemKinds.NotFound);
         var (delivery, problem) = await FindAsync(inner, GetRouteId(inner)[..^Replay.Length]);
@@ -54,7 +54,7 @@ internal sealed partial class DeliveryEndpoint(
 
     private async Task<Problem?> HandleListAsync(HttpContext context)
     {
-        var tenant = JobErrorHandler.GetTenant(context);
+        var tenant = ApiErrorHandler.GetTenant(context);
         var query = context.Request.Query;
         var text = query["limit"].ToString();
         var limit = LimitDefault;
@@ -88,7 +88,7 @@ internal sealed partial class DeliveryEndpoint(
 
     private async Task<(WebhookDelivery? Delivery, Problem? Problem)> FindAsync(HttpContext context, string text)
     {
-        var tenant = JobErrorHandler.GetTenant(context);
+        var tenant = ApiErrorHandler.GetTenant(context);
         var delivery = Guid.TryParseExact(text, "D", out var id)
             ? await objects.GetDeliveryAsync(tenant, id, context.RequestAborted)
             : null;

@@ -382,4 +382,7 @@ public static class ProblemKinds
     /// <summary>Returns all errors that have one of the given status codes.</summary>
     public static IEnumerable<ProblemKind> WithStatus(params int[] statuses) =>
         All.Where(kind => statuses.Contains(kind.Status));
+
+    /// <summary>The errors of a request that names its source.</summary>
+    public static ProblemKind[] ForNamedSource => [SourceRefused, SourceNotFound, SourceFailed, SourceTimedOut];
 }

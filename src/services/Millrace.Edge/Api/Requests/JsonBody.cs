@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Requests;
 
 /// <summary>Buffers a small JSON request body.</summary>
 internal static class JsonBody

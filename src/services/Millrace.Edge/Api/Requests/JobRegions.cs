@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Edge.Http.Problems;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Requests;
 
 /// <summary>
 /// Finds the region of a job without contacting other regions. The last three bytes of a job ID are a hash of the

@@ -2,7 +2,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Http.Problems;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Requests;
 
 /// <summary>
 /// Parses the <c>Idempotency-Key</c> header, whose value is a quoted structured field string (RFC 9651). Most clients

@@ -7,17 +7,17 @@ using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Edge.Api.Jobs;
+namespace Millrace.Edge.Api.Requests;
 
 /// <summary>Returns whether the edge is known to have another object store than its region.</summary>
 public delegate bool ForeignStoreCheck();
 
 /// <summary>
-/// Wraps the job endpoints with metrics and with common handling of rejections, object store outages and client
-/// disconnects.
+/// Wraps the endpoints for jobs, webhooks and originals with metrics and with common handling of rejections, object
+/// store outages and client disconnects.
 /// </summary>
-internal sealed partial class JobErrorHandler(
-    JobMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<JobErrorHandler> log,
+internal sealed partial class ApiErrorHandler(
+    ApiMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<ApiErrorHandler> log,
     ForeignStoreCheck? hasForeignStore = null)
 {
     // The rest of the region would never see an upload, and a read would wrongly find nothing.
@@ -32,7 +32,7 @@ internal sealed partial class JobErrorHandler(
     /// <summary>Runs a request handler and writes any error that it returns.</summary>
     /// <param name="kind">The operation, used as a metric tag.</param>
     /// <param name="answer">The handler, which either writes a response and returns null or returns an error.</param>
-    public async Task HandleAsync(HttpContext context, JobCall kind, Func<HttpContext, Task<Problem?>> answer)
+    public async Task HandleAsync(HttpContext context, ApiCall kind, Func<HttpContext, Task<Problem?>> answer)
     {
         try
         {
