@@ -20,6 +20,19 @@ public sealed class FolderRulesTests
         Assert.Equal(3, FolderRules.Cycles(files).Count());
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("Outer.")]
+    public void Cycles_ThroughDifferentSubdirectories_ReportsBothDirectives(string parent)
+    {
+        TextFile[] files =
+            [File($"{parent}A", $"P.{parent}B.X"), File($"{parent}B.X"), File($"{parent}B.Y", $"P.{parent}A")];
+
+        var found = FolderRules.Cycles(files).Select(finding => finding.Path);
+
+        Assert.Equal([$"src/P/{parent}A.cs", $"src/P/{parent}B.Y.cs"], found);
+    }
+
     [Fact]
     public void Cycles_WithAcyclicDependencies_FindsNothing()
     {
