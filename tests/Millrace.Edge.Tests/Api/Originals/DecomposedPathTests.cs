@@ -101,7 +101,7 @@ public sealed class DecomposedPathTests
         return server;
     }
 
-    private static Task<Delivery.ImageReply> PostAsync(OriginalsServer server, string action, object body) =>
+    private static Task<ImageReply> PostAsync(OriginalsServer server, string action, object body) =>
         server.SendAsync("POST", "/v1/originals:" + action, JsonContent.Create(body));
 
     private static async Task<int> DeleteAsync(OriginalsServer server, params (string, string)[] headers) =>
