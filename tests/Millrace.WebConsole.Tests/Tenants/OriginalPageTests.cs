@@ -69,6 +69,22 @@ public sealed class OriginalPageTests(ConsoleFixture console)
     }
 
     [Fact]
+    public async Task Playground_WhenItsAddressChanges_KeepsANewSecretOnScreen()
+    {
+        using var shop = await Shop.CreateAsync(console, "Open secret", "a.jpg");
+        await using var tab = await shop.OpenAsync("playground?source=original:///a.jpg");
+        var page = tab.Page;
+        await page.Button("Create URL").ClickAsync();
+        await page.GetByTestId("secret").First.WaitForAsync();
+
+        // The page does this itself shortly after the user stops typing.
+        await page.EvaluateAsync("Blazor.navigateTo(location.href + '&transform=width%3D50')");
+
+        await Expect(page.Field("Query string")).ToHaveValueAsync("width=50");
+        Assert.Equal(2, (await page.TakeSecretsAsync()).Count);
+    }
+
+    [Fact]
     public async Task Replace_KeepsThePath_AndTheTrashShowsEachVersion()
     {
         using var shop = await Shop.CreateAsync(console, "Replace", "shoes/a #1.jpg");
