@@ -13,7 +13,7 @@ public sealed partial class Comparison
     private static readonly string[] Zooms = ["Fit", "1:1", "2:1"];
 
     // The results for the current query, by their canonical transform.
-    private Dictionary<string, Outcome<BrowserImage>> _outcomes = [];
+    private Dictionary<string, ScriptResponse<BrowserImage>> _outcomes = [];
     private TransformQuery? _converted;
     private BrowserImage? _before;
     private BrowserImage? _after;
@@ -40,7 +40,7 @@ public sealed partial class Comparison
     private static string GetKey(TransformQuery query) =>
         query.Parse() is { Transform: { } transform } parsed ? $"{transform} {parsed.NamesPosition}" : "invalid";
 
-    private Outcome<BrowserImage>? Find(TransformQuery query) => _outcomes.GetValueOrDefault(GetKey(query));
+    private ScriptResponse<BrowserImage>? Find(TransformQuery query) => _outcomes.GetValueOrDefault(GetKey(query));
 
     private async Task StartAsync(bool pauses)
     {

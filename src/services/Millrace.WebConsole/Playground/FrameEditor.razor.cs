@@ -16,7 +16,7 @@ public sealed partial class FrameEditor
 
     private string _ratio = Ratios[0];
     private TransformQuery? _previewed;
-    private Outcome<BrowserImage>? _preview;
+    private ScriptResponse<BrowserImage>? _preview;
 
     [Parameter, EditorRequired] public Photo Photo { get; set; } = null!;
 

@@ -32,6 +32,6 @@ public sealed record BrowserImage(
     string Url, string PreviewUrl, string Type, long Bytes, int Width, int Height, double? Milliseconds)
     : ImageFacts(Type, Bytes, Width, Height);
 
-/// <summary>Either a value or the reason why it could not be loaded.</summary>
-public sealed record Outcome<T>(T? Value, string? Error)
+/// <summary>The JSON that a function of the browser script returns: a value, or the reason why it failed.</summary>
+public sealed record ScriptResponse<T>(T? Value, string? Error)
     where T : class;

@@ -78,7 +78,7 @@ public sealed partial class PlaygroundPage
 
     private async Task OpenSampleAsync()
     {
-        var (url, error) = await CallAsync<Outcome<string>>("loadSample");
+        var (url, error) = await CallAsync<ScriptResponse<string>>("loadSample");
         if (url is null) _error = $"The sample could not be loaded. {error}";
         else await OpenFileAsync(url, "sample.jpg");
     }
@@ -88,7 +88,7 @@ public sealed partial class PlaygroundPage
         Hold(url);
         (_isLoading, _error) = (true, null);
         var (source, error) = Session.HasScope("jobs")
-            ? await CallAsync<Outcome<string>>("store", url)
+            ? await CallAsync<ScriptResponse<string>>("store", url)
             : new(url, null);
         if (source is null) (_isLoading, _error) = (false, $"{name} could not be uploaded. {error}");
         else await ChooseAsync(source, name);
@@ -109,7 +109,7 @@ public sealed partial class PlaygroundPage
             source.StartsWith("http", StringComparison.Ordinal) ? source.Split('?')[0] : source);
         var opening = ++_opening;
         (_isLoading, _error) = (true, null);
-        var (image, error) = await CallAsync<Outcome<ImageFacts>>("describe", source);
+        var (image, error) = await CallAsync<ScriptResponse<ImageFacts>>("describe", source);
         var original = await FindOriginalAsync(source, image);
         if (opening != _opening) return;
         _isLoading = false;

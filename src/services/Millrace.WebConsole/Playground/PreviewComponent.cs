@@ -11,9 +11,9 @@ public abstract class PreviewComponent() : ScriptComponent("previews")
     private readonly HashSet<string> _held = [];
 
     /// <summary>Converts a photo, and cancels the previous conversion of this kind of component.</summary>
-    protected async Task<Outcome<BrowserImage>> ConvertAsync(Photo photo, TransformQuery query)
+    protected async Task<ScriptResponse<BrowserImage>> ConvertAsync(Photo photo, TransformQuery query)
     {
-        var outcome = await CallAsync<Outcome<BrowserImage>>(
+        var outcome = await CallAsync<ScriptResponse<BrowserImage>>(
             "convert", GetType().Name, photo.Source, query.ToEscapedText());
         if (outcome.Value is { } image) _held.UnionWith([image.Url, image.PreviewUrl]);
         return outcome;
