@@ -5,6 +5,7 @@ using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
+using Millrace.Primitives;
 
 namespace Millrace.Edge.Tests.Admission;
 
@@ -26,10 +27,10 @@ internal sealed class FakeCallerSource(Func<string, TenantLimits?> limitsOf, int
         Retention = TimeSpan.FromDays(30),
     };
 
-    public ValueTask<CallerResult> ReadAsync(HttpContext context)
+    public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context)
     {
         TenantHeader.Read(context.Request, out var tenant);
-        return new(new CallerResult(new Caller(tenant, "key_1", KeyScopes.All, limitsOf(tenant), null), null));
+        return new(new Caller(tenant, "key_1", KeyScopes.All, limitsOf(tenant), null));
     }
 
     /// <summary>Replaces the edge's caller source and live edge count.</summary>

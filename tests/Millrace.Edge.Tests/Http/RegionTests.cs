@@ -8,6 +8,11 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
+<<<<<<< HEAD
+=======
+using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Primitives;
+>>>>>>> 1a03d8d3 (edge: Use the shared result type for callers, uploads, watermarks and accepted jobs)
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http;
@@ -221,6 +226,7 @@ public sealed class RegionTests
 
     private sealed class BrokenCallers : ICallerSource
     {
-        public ValueTask<CallerResult> ReadAsync(HttpContext context) => throw new InvalidOperationException("A bug.");
+        public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context) =>
+            throw new InvalidOperationException("A bug.");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
     /// </param>
     /// <param name="bytesMax">A limit on the size of the image, in addition to that of the admission grant.</param>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
-    public async Task<UploadReadResult> ReadAsync(
+    public async Task<Result<Upload, Problem>> ReadAsync(
         HttpContext context, MediaKind media, AdmissionPermit admitted, CancellationToken cancellationToken,
         long bytesMax = long.MaxValue)
     {
@@ -31,18 +31,18 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
             var problem = media == MediaKind.Multipart
                 ? await form.ReadPartsAsync(context.Request, cancellationToken)
                 : await form.ReadRawAsync(context.Request, cancellationToken);
-            var reading = problem is null ? form.Take() : new(null, problem);
-            if (reading.Upload is { } upload) metrics.Read(upload.Source.Length + upload.Watermark.Length);
+            var reading = problem is null ? form.Take() : problem;
+            if (reading.Value is { } upload) metrics.Read(upload.Source.Length + upload.Watermark.Length);
             return reading;
         }
         catch (IOException e)
         {
             // Kestrel throws BadHttpRequestException, or a plain IOException if a chunk size overflows.
-            return new(null, ToProblem(context, e));
+            return ToProblem(context, e);
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return new(null, admitted.GetEffectiveError(CreateTimeoutProblem()));
+            return admitted.GetEffectiveError(CreateTimeoutProblem());
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class ConvertEndpoint(
         var reading = named is null
             ? await body.ReadAsync(context, MediaKinds.From(request), permit, deadline.Token)
             : await named.ReadAsync(usage.Call, permit, deadline);
-        if (reading.Upload is not { } upload) return reading.Problem;
+        if (reading.Value is not { } upload) return reading.Error;
         using (upload)
         {
             deadline.Restart(_options.RequestTimeout);
@@ -103,4 +103,4 @@ internal sealed class ConvertEndpoint(
 /// <summary>An image that a request names instead of containing it.</summary>
 /// <param name="Query">The query string without the name.</param>
 internal sealed record NamedSource(
-    string Query, Func<ConversionContext, AdmissionPermit, RequestDeadline, Task<UploadReadResult>> ReadAsync);
+    string Query, Func<ConversionContext, AdmissionPermit, RequestDeadline, Task<Result<Upload, Problem>>> ReadAsync);

@@ -54,13 +54,13 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : ID
     }
 
     /// <summary>Transfers the buffers to an <see cref="Upload"/> after reading is complete.</summary>
-    public UploadReadResult Take()
+    public Result<Upload, Problem> Take()
     {
         if (_file is null)
-            return new(null, CreateProblem($"The field '{FileField}' is missing.") with { ClosesConnection = false });
+            return CreateProblem($"The field '{FileField}' is missing.") with { ClosesConnection = false };
         var upload = new Upload(_file, _watermark);
         (_file, _watermark) = (null, null);
-        return new(upload, null);
+        return upload;
     }
 
     public void Dispose()

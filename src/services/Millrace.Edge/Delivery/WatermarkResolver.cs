@@ -39,12 +39,15 @@ internal sealed partial class WatermarkResolver(
         List<CachedWatermark> images = [];
         foreach (var named in url.WatermarkSources ?? (IEnumerable<string?>)[null])
         {
-            var (watermark, problem) = GetSource(request.Owner, named) is { } source
-                ? await FindAsync(request.Owner.Caller, source, url.CacheBuster ?? "", cancellationToken)
-                : new Outcome(_configured.Value, null);
-            if (problem is not null) return (request, problem);
-            if (watermark is null) return (RemoveWatermark(request), null);
-            images.Add(watermark);
+            if (GetSource(request.Owner, named) is not { } source)
+            {
+                if (_configured.Value is not { } configured) return (RemoveWatermark(request), null);
+                images.Add(configured);
+                continue;
+            }
+            var found = await FindAsync(request.Owner.Caller, source, url.CacheBuster ?? "", cancellationToken);
+            if (!found.IsSuccess) return (request, found.Error);
+            images.Add(found.Value);
         }
 
         var transform = url.Transform.WithWatermarkHashes(index => images[index].Hash);
@@ -77,19 +80,19 @@ internal sealed partial class WatermarkResolver(
         : options.Value.Source.Length > 0 ? new(owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server)
         : null;
 
-    private async Task<Outcome> FindAsync(
+    private async Task<Result<CachedWatermark, Problem>> FindAsync(
         Caller owner, SourceRequest source, string cacheBuster, CancellationToken cancellationToken)
     {
-        if (!sources.IsSourceAllowed(source)) return new(null, SourceProblems.NotAllowed());
+        if (!sources.IsSourceAllowed(source)) return SourceProblems.NotAllowed();
         var (original, problem) = await originals.ResolveAsync(owner, source.Source, cancellationToken);
-        if (problem is not null) return new(null, problem);
+        if (problem is not null) return problem;
         source = source with { Original = original };
         var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster)
         {
             Version = original?.Stored.Version,
         };
         if (cache.Watermarks.Find(key) is { } cached && time.GetElapsedTime(cached.CheckedAt) < Lifetime)
-            return new(cached, null);
+            return cached;
         // A purge by tag does not name the watermark, so any tag matches it.
         var labels = CacheLabels.Create(source.Tenant, source.Source, []) with { Tags = [CacheLabels.AnyTag] };
         var lease = cache.Begin(key: 0, labels);
@@ -99,7 +102,8 @@ internal sealed partial class WatermarkResolver(
     }
 
     // The fetch is shared, so it ends only through the source timeout.
-    private async Task<Outcome> FetchAsync(WatermarkKey key, SourceRequest source, CacheLease lease)
+    private async Task<Result<CachedWatermark, Problem>> FetchAsync(
+        WatermarkKey key, SourceRequest source, CacheLease lease)
     {
         try
         {
@@ -109,7 +113,7 @@ internal sealed partial class WatermarkResolver(
                 read => read with { Known = old?.Version ?? SourceVersion.None },
                 CancellationToken.None);
             var outcome = ToOutcome(download.Result, old);
-            if (outcome.Watermark is { } watermark) cache.Watermarks.Set(key, watermark, lease);
+            if (outcome.IsSuccess) cache.Watermarks.Set(key, outcome.Value, lease);
             else cache.Watermarks.Remove(key);
             return outcome;
         }
@@ -120,24 +124,20 @@ internal sealed partial class WatermarkResolver(
         }
     }
 
-    private Outcome ToOutcome(SourceFetchResult result, CachedWatermark? old) => result switch
+    private Result<CachedWatermark, Problem> ToOutcome(SourceFetchResult result, CachedWatermark? old) => result switch
     {
-        SourceFetchResult.Fetched fetched => new(
-            new(fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp()),
-            null),
-        SourceFetchResult.NotModified same =>
-            new(old! with { Version = same.Version, CheckedAt = time.GetTimestamp() }, null),
+        SourceFetchResult.Fetched fetched => new CachedWatermark(
+            fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp()),
+        SourceFetchResult.NotModified same => old! with { Version = same.Version, CheckedAt = time.GetTimestamp() },
         SourceFetchResult.Failed { Kind: SourceFailure.Unavailable }
             when old is not null
                 && Freshness.Evaluate(old.Version, caching.Value, time.GetUtcNow()).AllowsStaleIfError =>
-            new(old with { CheckedAt = time.GetTimestamp() }, null),
-        _ => new(null, NameWatermark(((SourceFetchResult.Failed)result).Problem)),
+            old with { CheckedAt = time.GetTimestamp() },
+        _ => NameWatermark(((SourceFetchResult.Failed)result).Problem),
     };
 
     private static Problem NameWatermark(Problem problem) =>
         problem with { Detail = "The watermark could not be loaded. " + problem.Detail };
 
-    private readonly record struct Outcome(CachedWatermark? Watermark, Problem? Problem);
-
-    private sealed record Fetch(CacheLease Lease, Lazy<Task<Outcome>> Outcome);
+    private sealed record Fetch(CacheLease Lease, Lazy<Task<Result<CachedWatermark, Problem>>> Outcome);
 }

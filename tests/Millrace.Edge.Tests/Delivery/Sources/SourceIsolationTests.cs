@@ -103,7 +103,7 @@ public sealed class SourceIsolationTests
         var read = await ImageStreamReader.ReadAsync(
             new MemoryStream(image), hasLength ? image.Length : null, reservation, Cancel);
 
-        using var upload = read.Upload!;
+        using var upload = read.Value!;
         Assert.True(MemoryMarshal.TryGetArray(upload.Source, out var buffer));
         Assert.InRange(buffer.Array!.Length, image.Length, image.Length + 1);
         Assert.True(upload.Source.Span.SequenceEqual(image));

@@ -29,9 +29,9 @@ internal sealed partial class JobAcceptance(
     /// Accepts a job or returns an error. A client disconnect does not cancel the operation, which is limited by
     /// <see cref="JobsOptions.AcceptTimeout"/>.
     /// </summary>
-    public async Task<AcceptanceResult> AcceptAsync(JobDraft draft)
+    public async Task<Result<AcceptedJob, Problem>> AcceptAsync(JobDraft draft)
     {
-        if (workers?.MismatchError is { } refusal) return new(null, refusal);
+        if (workers?.MismatchError is { } refusal) return refusal;
         using var timeout = new CancellationTokenSource(options.Value.AcceptTimeout, time);
         return draft.Key is { } key
             ? await AcceptKeyedAsync(draft, key, timeout.Token)
@@ -53,26 +53,27 @@ internal sealed partial class JobAcceptance(
         return time.GetUtcNow() - first?.At < IdempotencyEntry.Lifetime ? first?.Stage : null;
     }
 
-    private async Task<AcceptanceResult> AcceptUnkeyedAsync(JobDraft draft, CancellationToken cancellationToken)
+    private async Task<Result<AcceptedJob, Problem>> AcceptUnkeyedAsync(
+        JobDraft draft, CancellationToken cancellationToken)
     {
         var stored = await StoreAsync(draft, cancellationToken);
         if (stored.Problem is null) return stored.ToAcceptance();
         var isUndone = await UndoAsync(draft, stored.MayBeQueued);
-        return isUndone ? stored.ToAcceptance() : new(stored.Record, null);
+        return isUndone ? stored.ToAcceptance() : new AcceptedJob(stored.Record!);
     }
 
-    private async Task<AcceptanceResult> AcceptKeyedAsync(
+    private async Task<Result<AcceptedJob, Problem>> AcceptKeyedAsync(
         JobDraft draft, string key, CancellationToken cancellationToken)
     {
         var entry = new IdempotencyEntry(draft.Id, draft.PayloadHash, time.GetUtcNow(), IdempotencyStage.Accepting);
-        AcceptanceResult? known;
+        Result<AcceptedJob, Problem>? known;
         try
         {
             (entry, known) = await ReserveKeyAsync(draft, key, entry, cancellationToken);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
-            return new(null, ToProblem(exception, draft.Id));
+            return ToProblem(exception, draft.Id);
         }
         if (known is { } answer) return answer;
         var stored = await StoreAsync(draft with { Id = entry.Id }, cancellationToken);
@@ -86,13 +87,13 @@ internal sealed partial class JobAcceptance(
     /// <returns>
     /// The entry to continue with, and a final result if another request with the same key owns the job.
     /// </returns>
-    private async Task<(IdempotencyEntry Entry, AcceptanceResult? Answer)> ReserveKeyAsync(
+    private async Task<(IdempotencyEntry Entry, Result<AcceptedJob, Problem>? Answer)> ReserveKeyAsync(
         JobDraft draft, string key, IdempotencyEntry mine, CancellationToken cancellationToken)
     {
         var put = await objects.PutAsync(draft.Tenant, key, mine, PutMode.Create, cancellationToken);
         if (put == PutOutcome.Stored) return (mine, null);
         if (await objects.GetIdempotencyEntryAsync(draft.Tenant, key, cancellationToken) is not { } first)
-            return (mine, new(null, Pending()));
+            return (mine, Pending());
         // If the response to the put was lost, the existing entry may be this request's own.
         if (first == mine) return (mine, null);
         (first, var verdict) = await WaitForFirstAsync(draft, key, first, cancellationToken);
@@ -100,14 +101,14 @@ internal sealed partial class JobAcceptance(
         switch (verdict)
         {
             case IdempotencyVerdict.Mismatch:
-                return (first, new(null, Problem.Create(ProblemKinds.IdempotencyMismatch)));
+                return (first, Problem.Create(ProblemKinds.IdempotencyMismatch));
             case IdempotencyVerdict.Wait:
-                return (first, new(null, Pending()));
+                return (first, Pending());
             case IdempotencyVerdict.Same:
             case IdempotencyVerdict.TakeOver when await TryAdoptAsync(draft.Tenant, first.Id, cancellationToken):
                 var record = await objects.GetRecordAsync(draft.Tenant, first.Id, cancellationToken);
-                var gone = record is null ? Problem.Create(ProblemKinds.JobExpired) : null;
-                return (first, new(record, gone) { IsDuplicate = true });
+                if (record is null) return (first, Problem.Create(ProblemKinds.JobExpired));
+                return (first, new AcceptedJob(record, IsDuplicate: true));
             case IdempotencyVerdict.TakeOver:
                 mine = mine with { Id = first.Id };
                 break;
@@ -269,7 +270,7 @@ internal sealed partial class JobAcceptance(
     /// <param name="MayBeQueued">Whether the ticket is or may be in the queue.</param>
     private readonly record struct JobStoreResult(JobRecord? Record, Problem? Problem, bool MayBeQueued)
     {
-        public AcceptanceResult ToAcceptance() => new(Problem is null ? Record : null, Problem);
+        public Result<AcceptedJob, Problem> ToAcceptance() => Problem is null ? new AcceptedJob(Record!) : Problem;
     }
 
     /// <summary>Distinguishes a queue failure from an object store failure.</summary>
@@ -288,11 +289,5 @@ internal sealed partial class JobAcceptance(
     private partial void LogNotMarked(Guid job, string reason);
 }
 
-/// <summary>The result of submitting a job.</summary>
-/// <param name="Record">The job's record, or null if the job was rejected.</param>
-/// <param name="Problem">The error, or null if the job was accepted.</param>
-internal readonly record struct AcceptanceResult(JobRecord? Record, Problem? Problem)
-{
-    /// <summary>Whether the job was created by an earlier request with the same idempotency key.</summary>
-    public bool IsDuplicate { get; init; }
-}
+/// <param name="IsDuplicate">Whether the job was created by an earlier request with the same idempotency key.</param>
+internal sealed record AcceptedJob(JobRecord Record, bool IsDuplicate = false);

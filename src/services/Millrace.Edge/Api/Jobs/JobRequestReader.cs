@@ -35,7 +35,7 @@ internal sealed class JobRequestReader(
 
     /// <summary>Reads the body, and the image that a JSON body names. The caller must dispose the upload.</summary>
     /// <param name="request">The parameters from <see cref="ReadHead"/>.</param>
-    public async Task<(JobRequest? Request, UploadReadResult Image)> ReadBodyAsync(
+    public async Task<(JobRequest? Request, Result<Upload, Problem> Image)> ReadBodyAsync(
         HttpContext context, JobRequest? request, AdmissionPermit permit)
     {
         using var deadline = new RequestDeadline(convert.Value.BodyTimeout, time, context.RequestAborted, permit.Shed);
@@ -45,10 +45,10 @@ internal sealed class JobRequestReader(
             return (WithRetention(context, request), await body.ReadAsync(context, media, permit, deadline.Token));
         }
         var (text, problem) = await JsonBody.ReadAsync(context, body, deadline.Token);
-        if (problem is not null) return (null, new(null, permit.GetEffectiveError(problem)));
+        if (problem is not null) return (null, permit.GetEffectiveError(problem));
         request = JobRequestParser.Read(text, head.GetPresets(context), out problem);
         problem ??= Check(context, request!.Webhook, request.Keep);
-        if (problem is not null) return (null, new(null, head.AddPresetHint(context, problem)));
+        if (problem is not null) return (null, head.AddPresetHint(context, problem));
         RequestLogData.From(context).Source = request!.Source;
         var image = await sources.ReadAsync(GetCaller(context), request, permit, deadline, context.RequestAborted);
         return (WithRetention(context, request), image);

@@ -55,7 +55,7 @@ internal sealed class JobSourceFetcher(
     /// <param name="tenant">The tenant whose allowed sources apply to each redirect.</param>
     /// <param name="url">A URL that has passed <see cref="Check"/> or <see cref="AllowsStored"/>.</param>
     /// <exception cref="OperationCanceledException">The operation was canceled while reading the body.</exception>
-    public async Task<UploadReadResult> ReadAsync(
+    public async Task<Result<Upload, Problem>> ReadAsync(
         string tenant, string url, SourceRead read, CancellationToken cancellationToken) => ToResult(
         WebUrl.IsWeb(url)
             ? await VideoDownload.FetchAsync(
@@ -72,10 +72,10 @@ internal sealed class JobSourceFetcher(
             : outcome.Result;
     }
 
-    private static UploadReadResult ToResult(SourceFetchResult result) => result switch
+    private static Result<Upload, Problem> ToResult(SourceFetchResult result) => result switch
     {
-        SourceFetchResult.Fetched fetched => new(fetched.Upload, null),
-        SourceFetchResult.Failed failed => new(null, failed.Problem),
+        SourceFetchResult.Fetched fetched => fetched.Upload,
+        SourceFetchResult.Failed failed => failed.Problem,
         _ => throw new UnreachableException("A job's request is not conditional."),
     };
 

@@ -35,18 +35,18 @@ internal sealed class JobSourceReader(
     /// <summary>Reads the source of a request that is not a job. Its key may lack the scope for originals.</summary>
     /// <param name="stills">The frames that are needed of a video, or none to read the whole file.</param>
     /// <inheritdoc cref="ReadAsync(Caller, JobRequest, AdmissionPermit, RequestDeadline, CancellationToken)"/>
-    public async Task<UploadReadResult> ReadAsync(
+    public async Task<Result<Upload, Problem>> ReadAsync(
         HttpContext context, string source, AdmissionPermit admitted, RequestDeadline deadline,
         params IReadOnlyList<VideoStill> stills)
     {
         RequestLogData.From(context).Source = source;
         if (OriginalPath.IsSource(source) && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } denied)
-            return new(null, denied);
+            return denied;
         var caller = AuthenticatedCaller.From(context).Caller;
         var reading = await ReadAsync(
             caller, new([], source, null, null), stills, admitted, deadline, context.RequestAborted);
-        return reading.Problem?.Kind == ProblemKinds.BadJob
-            ? new(null, reading.Problem with { Kind = ProblemKinds.BadParameter })
+        return reading.Error?.Kind == ProblemKinds.BadJob
+            ? reading.Error with { Kind = ProblemKinds.BadParameter }
             : reading;
     }
 
@@ -54,31 +54,31 @@ internal sealed class JobSourceReader(
     /// <param name="deadline">The request's deadline, which is restarted with the timeout for the source.</param>
     /// <exception cref="IOException">An object store operation failed.</exception>
     /// <exception cref="TimeoutException">The object store did not respond in time.</exception>
-    public Task<UploadReadResult> ReadAsync(
+    public Task<Result<Upload, Problem>> ReadAsync(
         Caller caller, JobRequest request, AdmissionPermit admitted, RequestDeadline deadline,
         CancellationToken aborted) => ReadAsync(
             caller, request, [.. request.Transforms.Select(one => one.Transform.Still)], admitted, deadline, aborted);
 
-    private async Task<UploadReadResult> ReadAsync(
+    private async Task<Result<Upload, Problem>> ReadAsync(
         Caller caller, JobRequest request, IReadOnlyList<VideoStill> stills, AdmissionPermit admitted,
         RequestDeadline deadline, CancellationToken aborted)
     {
-        if (Resolve(caller, request.Source!, out var named) is { } invalid) return new(null, invalid);
+        if (Resolve(caller, request.Source!, out var named) is { } invalid) return invalid;
         deadline.Restart(named.Url is null ? options.Value.AcceptTimeout : fetching.Timeout);
         try
         {
             var read = new SourceRead(admitted) { Stills = stills };
             var reading = await ReadImageAsync(named, read, deadline.Token);
-            if (reading.Upload is not { } image || request.WatermarkSource is not { } watermark) return reading;
+            if (reading.Value is not { } image || request.WatermarkSource is not { } watermark) return reading;
             var problem = await AttachWatermarkAsync(caller, watermark, image, admitted, deadline.Token);
             if (problem is null) return reading;
             image.Dispose();
-            return new(null, problem);
+            return problem;
         }
         catch (OperationCanceledException) when (!aborted.IsCancellationRequested)
         {
-            if (admitted.Pin() is { } shed) return new(null, shed);
-            if (named.Url is not null) return new(null, Problem.Create(ProblemKinds.SourceTimedOut));
+            if (admitted.Pin() is { } shed) return shed;
+            if (named.Url is not null) return Problem.Create(ProblemKinds.SourceTimedOut);
             throw new TimeoutException("Timed out reading the source image from the object store.");
         }
     }
@@ -125,15 +125,15 @@ internal sealed class JobSourceReader(
         return fetching.Check(tenant, source);
     }
 
-    private async Task<UploadReadResult> ReadImageAsync(
+    private async Task<Result<Upload, Problem>> ReadImageAsync(
         JobSourceReference named, SourceRead read, CancellationToken cancellationToken)
     {
         if (named.Url is { } url) return await fetching.ReadAsync(named.Tenant, url, read, cancellationToken);
         var (file, focalPoint) = await OpenAsync(named, cancellationToken);
         await using var found = file;
-        if (found is null) return new(null, NotFound());
+        if (found is null) return NotFound();
         var image = await ImageStreamReader.ReadAsync(found.Content, found.Head.Length, read.Memory, cancellationToken);
-        image.Upload?.FocalPoint = focalPoint;
+        image.Value?.FocalPoint = focalPoint;
         return image;
     }
 

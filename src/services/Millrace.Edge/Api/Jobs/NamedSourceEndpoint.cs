@@ -40,7 +40,7 @@ internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, JobSourceRead
     private static VideoStill[] GetStills(ConversionContext call) =>
         call.Info is { Hashes.Count: > 0 } ? [] : [call.Info?.Still ?? call.Transform.Still];
 
-    private async Task<UploadReadResult> ReadAsync(
+    private async Task<Result<Upload, Problem>> ReadAsync(
         HttpContext context, string source, VideoStill[] stills, AdmissionPermit permit, RequestDeadline deadline)
     {
         try
@@ -49,7 +49,7 @@ internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, JobSourceRead
         }
         catch (Exception exception) when (ApiErrorHandler.IsStoreFailure(exception))
         {
-            return new(null, ApiErrorHandler.StoreUnavailable);
+            return ApiErrorHandler.StoreUnavailable;
         }
     }
 }

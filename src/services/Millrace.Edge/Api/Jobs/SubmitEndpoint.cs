@@ -33,8 +33,8 @@ internal sealed class SubmitEndpoint(
         if (problem is not null) return problem;
 
         // The slot and the image are released before the response, which may wait for the job to finish.
-        (var accepted, problem) = await AcceptAsync(context, caller, request, key);
-        return problem ?? await RespondAsync(context, accepted);
+        var accepted = await AcceptAsync(context, caller, request, key);
+        return accepted.IsSuccess ? await RespondAsync(context, accepted.Value) : accepted.Error;
     }
 
     // A retry is exempt, because its own job may be the one that reached the limit.
@@ -45,29 +45,29 @@ internal sealed class SubmitEndpoint(
         return stage is null or IdempotencyStage.Refused ? problem : null;
     }
 
-    private async Task<(AcceptanceResult Accepted, Problem? Problem)> AcceptAsync(
+    private async Task<Result<AcceptedJob, Problem>> AcceptAsync(
         HttpContext context, Caller caller, JobRequest? head, string? key)
     {
         var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
         using var permit = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait, out var problem);
-        if (permit is null) return (default, problem);
+        if (permit is null) return problem!;
         var (request, reading) = await reader.ReadBodyAsync(context, head, permit);
-        using var upload = reading.Upload;
-        if (upload is null) return (default, reading.Problem);
+        if (!reading.IsSuccess) return reading.Error;
+        using var upload = reading.Value;
 
         // Once storing begins, the request can no longer be shed.
-        if (permit.Pin() is { } shed) return (default, shed);
+        if (permit.Pin() is { } shed) return shed;
         (var draft, problem) = await drafts.CreateAsync(context, request!, upload);
-        if (draft is null) return (default, problem);
+        if (draft is null) return problem!;
         var accepted = await acceptance.AcceptAsync(draft with { Key = key });
-        if (accepted is { Record: { } record, IsDuplicate: false }) open.Add(caller, record.Id);
-        return (accepted, accepted.Problem);
+        if (accepted.Value is { IsDuplicate: false } job) open.Add(caller, job.Record.Id);
+        return accepted;
     }
 
-    private async Task<Problem?> RespondAsync(HttpContext context, AcceptanceResult accepted)
+    private async Task<Problem?> RespondAsync(HttpContext context, AcceptedJob accepted)
     {
         var prefer = PreferHeader.Read(context.Request);
-        var record = accepted.Record!;
+        var record = accepted.Record;
         var view = accepted.IsDuplicate || prefer.Wait is not null
             ? await views.WaitAsync(record, prefer.Wait, context.RequestAborted)
             : new JobView(record, null, JobState.Accepted);

@@ -50,7 +50,7 @@ internal sealed class UploadEndpoint(
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
         var reading = await body.ReadAsync(context, media, admitted, deadline.Token);
-        if (reading.Upload is not { } upload) return reading.Problem;
+        if (reading.Value is not { } upload) return reading.Error;
         using (upload)
         {
             if (!upload.Watermark.IsEmpty)

@@ -37,8 +37,8 @@ internal sealed class OriginalUploader(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
         using var digests = new BodyDigests(context.Request);
         var reading = await body.ReadAsync(context, media, admitted, deadline.Token, order.BytesMax);
-        using var upload = reading.Upload;
-        if (upload is null) return reading.Problem;
+        using var upload = reading.Value;
+        if (upload is null) return reading.Error;
         if (!digests.Match()) return Problem.Create(OriginalProblems.DigestMismatch);
         return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
     }
@@ -53,8 +53,8 @@ internal sealed class OriginalUploader(
         using var deadline = new RequestDeadline(
             convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
         var reading = await sources.ReadAsync(context, source, admitted, deadline);
-        using var upload = reading.Upload;
-        if (upload is null) return reading.Problem;
+        using var upload = reading.Value;
+        if (upload is null) return reading.Error;
         return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
     }
 

@@ -26,24 +26,23 @@ internal sealed class SignedUploadEndpoint(
         var grant = await tokens.UnprotectAsync(context.Request.Query[Token].ToString(), context.RequestAborted);
         if (grant is null) return Reject(OriginalProblems.UploadUrlInvalid);
         if (grant.ExpiresAt <= time.GetUtcNow()) return Reject(OriginalProblems.UploadUrlExpired);
-        var (caller, denied) = await FindCallerAsync(context, grant);
-        if ((denied ?? regions.CheckResidency(caller)) is { } problem) return problem with { ClosesConnection = true };
+        var found = await FindCallerAsync(context, grant);
+        if (!found.IsSuccess) return found.Error with { ClosesConnection = true };
+        var caller = found.Value;
+        if (regions.CheckResidency(caller) is { } problem) return problem with { ClosesConnection = true };
         context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
         if (rates.Check(context, caller) is { } limited) return limited;
         if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } invalid) return invalid;
         return await uploader.UploadAsync(context, grant.ToOrder(conditions));
     }
 
-    private async Task<CallerResult> FindCallerAsync(HttpContext context, UploadGrant grant)
+    private async Task<Result<Caller, Problem>> FindCallerAsync(HttpContext context, UploadGrant grant)
     {
-        if (callers is not ApiKeyCallerSource keys)
-            return new(new(grant.Tenant, null, KeyScopes.Jobs, null, null), null);
-        if (!KeyHash.TryParse(grant.KeyHash, out var hash))
-            return CallerResult.Failure(Reject(OriginalProblems.UploadUrlInvalid));
+        if (callers is not ApiKeyCallerSource keys) return new Caller(grant.Tenant, null, KeyScopes.Jobs, null, null);
+        if (!KeyHash.TryParse(grant.KeyHash, out var hash)) return Reject(OriginalProblems.UploadUrlInvalid);
         var result = await keys.ReadAsync(context, hash);
-        return result.Problem?.Kind == ProblemKinds.KeyUnknown
-            ? CallerResult.Failure(
-                Reject(OriginalProblems.UploadUrlInvalid, "The API key that requested the URL is no longer valid."))
+        return result.Error?.Kind == ProblemKinds.KeyUnknown
+            ? Reject(OriginalProblems.UploadUrlInvalid, "The API key that requested the URL is no longer valid.")
             : result;
     }
 

@@ -46,10 +46,10 @@ internal sealed record SourceRead(IByteGrant Memory)
             await content.ReadExactlyAsync(head = new byte[HeadBytes], cancellationToken);
             if (IsLargeVideo(head, length.Value)) return new SourceFetchResult.Part(head, version, length.Value);
         }
-        var (upload, problem) = await ImageStreamReader.ReadAsync(head, content, length, Memory, cancellationToken);
-        return upload is null
-            ? new SourceFetchResult.Failed(problem!, SourceFailure.Rejected)
-            : new SourceFetchResult.Fetched(upload, version);
+        var upload = await ImageStreamReader.ReadAsync(head, content, length, Memory, cancellationToken);
+        return upload.IsSuccess
+            ? new SourceFetchResult.Fetched(upload.Value, version)
+            : new SourceFetchResult.Failed(upload.Error, SourceFailure.Rejected);
     }
 
     /// <summary>Reads <see cref="Range"/> from content that starts there.</summary>

@@ -20,7 +20,7 @@ internal sealed class ApiKeyCallerSource(
     private const string Realm = "Bearer realm=\"millrace\"";
     private const string InvalidToken = Realm + ", error=\"invalid_token\"";
 
-    public ValueTask<CallerResult> ReadAsync(HttpContext context)
+    public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context)
     {
         var header = context.Request.Headers.Authorization;
         if (!IsBearer(header)) return new(Reject("missing", Missing()));
@@ -33,14 +33,14 @@ internal sealed class ApiKeyCallerSource(
         GetKeyHash(context, context.Request.Headers.Authorization[0]!)!.Value;
 
     /// <summary>Returns the owner of a key, or an authentication error.</summary>
-    public ValueTask<CallerResult> ReadAsync(HttpContext context, KeyHash hash)
+    public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context, KeyHash hash)
     {
         if (known.UsableTable is not { } table) return new(Reject("unavailable", Unavailable()));
         var finding = table.Find(hash, time.GetUtcNow());
         return finding.Standing == KeyStatus.Absent ? LookUpAsync(context, hash) : new(Evaluate(context, finding));
     }
 
-    private async ValueTask<CallerResult> LookUpAsync(HttpContext context, KeyHash hash)
+    private async ValueTask<Result<Caller, Problem>> LookUpAsync(HttpContext context, KeyHash hash)
     {
         // Do not query the management service for an IP address that has sent too many invalid keys.
         if (wrong.IsExhausted(context.Connection.RemoteIpAddress)) return RejectInvalidKey(context, "unknown");
@@ -50,13 +50,13 @@ internal sealed class ApiKeyCallerSource(
             : Reject("unavailable", Unavailable());
     }
 
-    private CallerResult Evaluate(HttpContext context, KeyLookupResult finding)
+    private Result<Caller, Problem> Evaluate(HttpContext context, KeyLookupResult finding)
     {
         switch (finding.Standing)
         {
             case KeyStatus.Live:
                 metrics.Checked("live");
-                return new(finding.Caller, null);
+                return finding.Caller;
             case KeyStatus.Suspended:
                 return Reject(
                     "suspended", Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true });
@@ -69,7 +69,7 @@ internal sealed class ApiKeyCallerSource(
 
     // Only invalid keys are throttled. Valid keys from the same IP address still work, because many clients can share
     // one address.
-    private CallerResult RejectInvalidKey(HttpContext context, string outcome)
+    private Problem RejectInvalidKey(HttpContext context, string outcome)
     {
         var wait = wrong.Record(context.Connection.RemoteIpAddress);
         return wait == TimeSpan.Zero
@@ -79,10 +79,10 @@ internal sealed class ApiKeyCallerSource(
                 Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true });
     }
 
-    private CallerResult Reject(string outcome, Problem problem)
+    private Problem Reject(string outcome, Problem problem)
     {
         metrics.Checked(outcome);
-        return CallerResult.Failure(problem);
+        return problem;
     }
 
     private static KeyHash? GetKeyHash(HttpContext context, string header)

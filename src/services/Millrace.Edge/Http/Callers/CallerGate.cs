@@ -29,12 +29,12 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
     {
         var began = time.GetTimestamp();
         var reading = await source.ReadAsync(context);
-        if ((reading.Problem ?? CheckResidency(reading.Caller) ?? Check(reading.Caller, scope)) is { } problem)
+        if ((reading.Error ?? CheckResidency(reading.Value) ?? Check(reading.Value, scope)) is { } problem)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
         }
-        context.Features.Set(new AuthenticatedCaller(reading.Caller, time.GetElapsedTime(began)));
+        context.Features.Set(new AuthenticatedCaller(reading.Value, time.GetElapsedTime(began)));
         await next(context);
     }
 

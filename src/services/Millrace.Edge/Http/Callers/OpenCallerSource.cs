@@ -10,12 +10,12 @@ namespace Millrace.Edge.Http.Callers;
 /// </summary>
 internal sealed class OpenCallerSource(IOptions<OpenOptions> options, BrowserOriginCheck origins) : ICallerSource
 {
-    public ValueTask<CallerResult> ReadAsync(HttpContext context)
+    public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context)
     {
         var tenant = TenantHeader.Default;
         var problem = options.Value.HonoursTenantHeader ? TenantHeader.Read(context.Request, out tenant) : null;
         if (BrowserOriginCheck.ChangesState(context)) problem ??= origins.Check(context.Request);
-        return new(new CallerResult(new Caller(tenant, null, KeyScopes.All, null, null), problem));
+        return problem is null ? new(new Caller(tenant, null, KeyScopes.All, null, null)) : new(problem);
     }
 }
 

@@ -2,9 +2,6 @@ using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Http.Uploads;
 
-/// <summary>The result of reading an image: either the data or an error.</summary>
-internal readonly record struct UploadReadResult(Upload? Upload, Problem? Problem);
-
 /// <summary>Reads an image from a stream other than the request body, such as a file or an HTTP response.</summary>
 internal static class ImageStreamReader
 {
@@ -18,29 +15,29 @@ internal static class ImageStreamReader
     /// <param name="content">The stream, which the caller must dispose.</param>
     /// <param name="length">The declared length in bytes, or null if unknown.</param>
     /// <param name="grant">Limits the buffered bytes. An <see cref="IWaitingByteGrant"/> waits for memory.</param>
-    public static Task<UploadReadResult> ReadAsync(
+    public static Task<Result<Upload, Problem>> ReadAsync(
         Stream content, long? length, IByteGrant grant, CancellationToken cancellationToken) =>
         ReadAsync([], content, length, grant, cancellationToken);
 
     /// <summary>Reads the rest of a stream whose first bytes have been read. The length includes them.</summary>
-    public static async Task<UploadReadResult> ReadAsync(
+    public static async Task<Result<Upload, Problem>> ReadAsync(
         byte[] head, Stream content, long? length, IByteGrant grant, CancellationToken cancellationToken)
     {
         var bytesMax = grant.Limits.BytesMax;
-        if (length > bytesMax) return new(null, HashedBuffer.TooManyBytes(bytesMax));
+        if (length > bytesMax) return HashedBuffer.TooManyBytes(bytesMax);
         var waiting = grant as IWaitingByteGrant;
         if (waiting is not null) await waiting.WaitAsync(length ?? UnknownLengthBytes, cancellationToken);
-        if (grant.Reserve(length ?? HashedBuffer.InitialBytes) is { } full) return new(null, full);
+        if (grant.Reserve(length ?? HashedBuffer.InitialBytes) is { } full) return full;
         var buffer = new HashedBuffer(bytesMax, length);
         var isTaken = false;
         try
         {
             buffer.Start(head);
             var problem = await FillAsync(buffer, content, grant, cancellationToken);
-            if (problem is not null) return new(null, problem);
+            if (problem is not null) return problem;
             waiting?.Shrink(buffer.Bytes.Length);
             isTaken = true;
-            return new(new Upload(buffer, null), null);
+            return new Upload(buffer, null);
         }
         finally
         {
