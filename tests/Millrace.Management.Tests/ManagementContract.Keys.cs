@@ -1,5 +1,6 @@
 using Millrace.Core.Identity;
 using Millrace.Management.Keys;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests;
 
@@ -119,7 +120,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync(Time);
         var tenant = await CreateTenantAsync(app);
-        async Task<Outcome<NewKey>> Try(KeyRequest request) =>
+        async Task<Result<NewKey, ManagementError>> Try(KeyRequest request) =>
             await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
 
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.None, null)));

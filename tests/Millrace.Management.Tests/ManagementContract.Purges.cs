@@ -4,6 +4,7 @@ using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Management.Purges;
 using Millrace.Management.Store;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests;
 
@@ -41,7 +42,7 @@ public abstract partial class ManagementContract
         Time.Advance(TimeSpan.FromMinutes(1));
         AssertSuccess(await PurgeOwnAsync(busy));
 
-        Task<Outcome<CachePurge>> PurgeOwnAsync(string tenant) =>
+        Task<Result<CachePurge, ManagementError>> PurgeOwnAsync(string tenant) =>
             app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: true, Token);
     }
 

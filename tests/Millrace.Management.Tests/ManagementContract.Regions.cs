@@ -2,6 +2,7 @@ using Millrace.Core.Identity;
 using Millrace.Imaging.Signing;
 using Millrace.Management.Regions;
 using Millrace.Management.Tenants;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests;
 
@@ -131,7 +132,8 @@ public abstract partial class ManagementContract
     private static async Task<string> CreateRegionAsync(TestApp app, string name) =>
         AssertSuccess(await app.Regions.CreateAsync(TestApp.Actor, name, SettingsOf(name), Token)).Credential;
 
-    private static Task<Outcome<TenantView>> SetRegionsAsync(TestApp app, string tenant, params string[] regions) =>
+    private static Task<Result<TenantView, ManagementError>> SetRegionsAsync(
+        TestApp app, string tenant, params string[] regions) =>
         app.Tenants.UpdateAsync(TestApp.Actor, tenant, new TenantChange { Regions = regions }, null, Token);
 
     private static async Task<List<int>> CountEdgesAsync(TestApp app, IdentityReader[] readers)

@@ -1,6 +1,7 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Management.Tenants;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests;
 
@@ -63,7 +64,7 @@ public abstract partial class ManagementContract
         var (deleted, live) = (await CreateTenantAsync(app), await CreateTenantAsync(app));
         AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, deleted.Id, null, Token));
 
-        var (id, _) = await new Management.Routes.TenantNames(app.Connector).ResolveAsync("Acme", Token);
+        var id = AssertSuccess(await new Management.Routes.TenantNames(app.Connector).ResolveAsync("Acme", Token));
 
         Assert.Equal(live.Id, id);
     }
@@ -250,6 +251,6 @@ public abstract partial class ManagementContract
         await AssertConsistentAsync(app);
     }
 
-    private static Func<TenantExtras, Outcome<TenantExtras>> WithHost(string host) =>
+    private static Func<TenantExtras, Result<TenantExtras, ManagementError>> WithHost(string host) =>
         extras => extras with { Hosts = [.. extras.Hosts, host] };
 }

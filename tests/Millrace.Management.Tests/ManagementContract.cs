@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Identity;
 using Millrace.Management.Keys;
 using Millrace.Management.Tenants;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests;
 
@@ -65,14 +66,16 @@ public abstract partial class ManagementContract : IAsyncLifetime
             await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
 
     /// <summary>Asserts that the operation succeeded and returns its value.</summary>
-    protected static T AssertSuccess<T>(Outcome<T> outcome)
+    protected static T AssertSuccess<T>(Result<T, ManagementError> outcome)
+        where T : notnull
     {
         Assert.Null(outcome.Error);
         return outcome.Value!;
     }
 
     /// <summary>Asserts that the operation was rejected with the given error code.</summary>
-    protected static void AssertRejected<T>(ManagementErrorCode code, Outcome<T> outcome)
+    protected static void AssertRejected<T>(ManagementErrorCode code, Result<T, ManagementError> outcome)
+        where T : notnull
     {
         Assert.NotNull(outcome.Error);
         Assert.Equal(code, outcome.Error.Code);

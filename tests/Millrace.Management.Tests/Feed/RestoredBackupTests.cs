@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Identity;
 using Millrace.Management.Keys;
 using Millrace.Management.Tenants;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests.Feed;
 
@@ -116,7 +117,7 @@ public sealed class RestoredBackupTests : IDisposable
         return (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", Plan), Token)).Value!.Id;
     }
 
-    private static Task<Outcome<NewKey>> CreateKeyAsync(TestApp app, string tenant) =>
+    private static Task<Result<NewKey, ManagementError>> CreateKeyAsync(TestApp app, string tenant) =>
         app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, null), Token);
 
     private static async Task<FeedPosition> PositionAsync(TestApp app)

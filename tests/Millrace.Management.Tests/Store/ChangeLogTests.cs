@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Millrace.Management.Store;
+using Millrace.Primitives;
 
 namespace Millrace.Management.Tests.Store;
 
@@ -30,14 +31,15 @@ public sealed class ChangeLogTests : IDisposable
         var changes = new ChangeLog(app.Connector, new ChangeSignal(), TimeProvider.System);
         var before = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
 
-        var outcome = await changes.RunAsync<int>(TestApp.Actor, _ => Task.FromResult<Outcome<int>>(7), Token);
+        var outcome = await changes.RunAsync<int>(
+            TestApp.Actor, _ => Task.FromResult<Result<int, ManagementError>>(7), Token);
 
         Assert.Equal(7, outcome.Value);
         var after = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
         Assert.Equal(before.Revision, after.Revision);
     }
 
-    private static Outcome<int> AddHost(Change change)
+    private static Result<int, ManagementError> AddHost(Change change)
     {
         change.Db.Hosts.Add(new HostRow { Host = "img.example", Tenant = "t-1" });
         return 1;

@@ -6,6 +6,7 @@ using Millrace.Management;
 using Millrace.Management.Keys;
 using Millrace.Management.Plans;
 using Millrace.Management.Tenants;
+using Millrace.Primitives;
 
 namespace Millrace.Hosting.SingleServer;
 
@@ -66,7 +67,9 @@ internal static class Seeding
         return true;
     }
 
-    private static T GetValueOrThrow<T>(Outcome<T> outcome) => outcome.Error is { } refusal
-        ? throw new InvalidOperationException(refusal.Message)
-        : outcome.Value!;
+    private static T GetValueOrThrow<T>(Result<T, ManagementError> outcome)
+        where T : notnull =>
+        outcome.IsSuccess
+            ? outcome.Value
+            : throw new InvalidOperationException(outcome.Error.Message);
 }

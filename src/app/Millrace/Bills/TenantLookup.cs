@@ -6,6 +6,7 @@ using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
 using Millrace.Management;
 using Millrace.Management.Routes;
+using Millrace.Primitives;
 
 namespace Millrace.Bills;
 
@@ -20,11 +21,12 @@ internal static class TenantLookup
         string? tenant, BillArguments stores, Func<string?, Task<int>> act, CancellationToken cancellationToken) =>
         tenant is null ? act(null) : RoleHost.GuardAsync(async () =>
         {
-            var (id, error) = await ResolveAsync(tenant, stores, cancellationToken);
-            return error is null ? await act(id) : ServerConnection.Reject($"--tenant {tenant}: {error.Message}");
+            var id = await ResolveAsync(tenant, stores, cancellationToken);
+            if (!id.IsSuccess) return ServerConnection.Reject($"--tenant {tenant}: {id.Error.Message}");
+            return await act(id.Value);
         });
 
-    private static async Task<Outcome<string>> ResolveAsync(
+    private static async Task<Result<string, ManagementError>> ResolveAsync(
         string tenant, BillArguments stores, CancellationToken cancellationToken)
     {
         var builder = Settings.CreateBuilder();

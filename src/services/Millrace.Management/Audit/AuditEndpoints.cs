@@ -34,12 +34,12 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
         var subject = call.GetQueryValue("subject");
         if (subject?.Length > SubjectLengthMax)
             return FieldProblem.Invalid("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
-        var (tenant, error) = call.GetQueryValue("tenant") is { } named
-            ? await tenants.ResolveAsync(named, call.RequestAborted)
-            : default;
-        return error is null
-            ? await ListAsync(new AuditFilter { Subject = subject, Tenant = tenant }, page, call.RequestAborted)
-            : ManagementErrors.ToProblem(error);
+        var filter = new AuditFilter { Subject = subject };
+        if (call.GetQueryValue("tenant") is not { } named) return await ListAsync(filter, page, call.RequestAborted);
+        var tenant = await tenants.ResolveAsync(named, call.RequestAborted);
+        return tenant.IsSuccess
+            ? await ListAsync(filter with { Tenant = tenant.Value }, page, call.RequestAborted)
+            : ManagementErrors.ToProblem(tenant.Error);
     }
 
     private async Task<ApiResponse> ListAsync(AuditFilter filter, PageRequest page, CancellationToken cancellationToken)

@@ -15,7 +15,7 @@ internal sealed class AuditSignOutLog(ChangeLog changes, DatabaseConnector datab
             change =>
             {
                 change.Audit("session.end", Prefix + session, null, null);
-                return Task.FromResult<Outcome<int>>(1);
+                return Task.FromResult<Result<int, ManagementError>>(1);
             },
             cancellationToken));
 

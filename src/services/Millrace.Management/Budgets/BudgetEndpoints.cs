@@ -31,9 +31,9 @@ internal sealed class BudgetEndpoints(ExtrasRepository extras, ReportAccess acce
 
     private async Task<ApiResponse> GetAsync(ApiRequest call)
     {
-        var (found, error) = await extras.FindAsync(call.Tenant, call.RequestAborted);
-        if (error is not null) return ManagementErrors.ToProblem(error);
-        var budgets = (found!.Budgets ?? []).Select(budget => BudgetForm.From(budget, time.GetUtcNow()));
+        var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
+        if (!found.IsSuccess) return ManagementErrors.ToProblem(found.Error);
+        var budgets = (found.Value.Budgets ?? []).Select(budget => BudgetForm.From(budget, time.GetUtcNow()));
         return ApiResponse.Json(new BudgetsForm([.. budgets]), BudgetJson.Default.BudgetsForm);
     }
 

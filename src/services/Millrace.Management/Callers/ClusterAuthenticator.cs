@@ -15,14 +15,14 @@ internal sealed class ClusterAuthenticator(IOptions<CallerOptions> options, Regi
     /// Verifies the secret in the request. For the cluster secret, a successful result does not identify a caller,
     /// because all edges and webhook senders share that secret.
     /// </summary>
-    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context)
+    public async ValueTask<Result<ManagementCaller, Problem>> AuthenticateAsync(HttpContext context)
     {
         if (Bearer.GetToken(context.Request) is not { } token) return Reject();
         if (await regions.AuthenticateAsync(token, time.GetUtcNow(), context.RequestAborted) is { } region)
-            return new(new ManagementCaller { Region = region }, null);
-        return _secrets?.Contains(token) == true ? default : Reject();
+            return new ManagementCaller { Region = region };
+        return _secrets?.Contains(token) == true ? new ManagementCaller() : Reject();
     }
 
-    private static ManagementAuthResult Reject() => ManagementAuthResult.Failure(
-        Problem.Create(ProblemKinds.SecretUnknown) with { Challenge = Bearer.Realm, ClosesConnection = true });
+    private static Problem Reject() =>
+        Problem.Create(ProblemKinds.SecretUnknown) with { Challenge = Bearer.Realm, ClosesConnection = true };
 }

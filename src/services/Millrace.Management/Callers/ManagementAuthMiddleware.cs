@@ -29,12 +29,12 @@ internal sealed class ManagementAuthMiddleware(
             CallerKind.Tenant => await tenants.AuthenticateAsync(context, access),
             _ => await cluster.AuthenticateAsync(context),
         };
-        if (reading.Problem is { } problem)
+        if (!reading.IsSuccess)
         {
-            await ProblemWriter.WriteAsync(context, problem);
+            await ProblemWriter.WriteAsync(context, reading.Error);
             return;
         }
-        if (reading.Caller is { } caller) context.Features.Set(caller);
+        context.Features.Set(reading.Value);
         await next(context);
     }
 }

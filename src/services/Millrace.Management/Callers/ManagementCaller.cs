@@ -5,7 +5,8 @@ using Millrace.Management.Operators;
 namespace Millrace.Management.Callers;
 
 /// <summary>
-/// The authenticated caller, which <see cref="ManagementAuthMiddleware"/> stores as a request feature.
+/// The authenticated caller, which <see cref="ManagementAuthMiddleware"/> stores as a request feature. A caller
+/// with the cluster secret is neither an operator, a key nor a region.
 /// </summary>
 internal sealed record ManagementCaller
 {
@@ -25,12 +26,4 @@ internal sealed record ManagementCaller
     /// <exception cref="InvalidOperationException">The endpoint allows anonymous access.</exception>
     public static ManagementCaller From(HttpContext context) => context.Features.Get<ManagementCaller>()
         ?? throw new InvalidOperationException($"The request to {context.Request.Path} has no authenticated caller.");
-}
-
-/// <summary>The result of authenticating a request.</summary>
-/// <param name="Caller">The caller. Null on failure and for requests that use the cluster secret.</param>
-/// <param name="Problem">The error to return, or null on success.</param>
-internal readonly record struct ManagementAuthResult(ManagementCaller? Caller, Problem? Problem)
-{
-    public static ManagementAuthResult Failure(Problem problem) => new(null, problem);
 }

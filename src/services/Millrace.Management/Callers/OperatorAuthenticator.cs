@@ -28,22 +28,19 @@ internal sealed class OperatorAuthenticator
     }
 
     /// <summary>Authenticates the operator and checks that the operator has at least the given role.</summary>
-    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context, OperatorRole least)
+    public async ValueTask<Result<ManagementCaller, Problem>> AuthenticateAsync(HttpContext context, OperatorRole least)
     {
-        if (Bearer.GetToken(context.Request) is not { } token)
-            return ManagementAuthResult.Failure(CreateMissingTokenProblem());
+        if (Bearer.GetToken(context.Request) is not { } token) return CreateMissingTokenProblem();
         var (found, isAuthentic) = _wrong.IsExhausted(context.Connection.RemoteIpAddress)
             ? default
             : await FindAsync(token, context.RequestAborted);
         if (found is null) return RejectInvalidToken(context, isAuthentic);
-        return found.Role >= least
-            ? new(new ManagementCaller { Operator = found }, null)
-            : ManagementAuthResult.Failure(Problem.Create(
-                ProblemKinds.RoleMissing, $"This operation requires the '{least.Name()}' role.") with
-            {
-                Challenge = Bearer.Realm + ", error=\"insufficient_scope\"",
-                ClosesConnection = true,
-            });
+        if (found.Role >= least) return new ManagementCaller { Operator = found };
+        return Problem.Create(ProblemKinds.RoleMissing, $"This operation requires the '{least.Name()}' role.") with
+        {
+            Challenge = Bearer.Realm + ", error=\"insufficient_scope\"",
+            ClosesConnection = true,
+        };
     }
 
     private async ValueTask<(Operator? Operator, bool IsAuthentic)> FindAsync(
@@ -61,11 +58,11 @@ internal sealed class OperatorAuthenticator
         Problem.Create(ProblemKinds.TokenMissing) with { Challenge = Bearer.Realm, ClosesConnection = true };
 
     // A genuine token without a role is not a guess. The console tries several tokens for one sign-in.
-    private ManagementAuthResult RejectInvalidToken(HttpContext context, bool isAuthentic)
+    private Problem RejectInvalidToken(HttpContext context, bool isAuthentic)
     {
         var wait = isAuthentic ? TimeSpan.Zero : _wrong.Record(context.Connection.RemoteIpAddress);
-        return ManagementAuthResult.Failure(wait == TimeSpan.Zero
+        return wait == TimeSpan.Zero
             ? Problem.Create(ProblemKinds.TokenUnknown) with { Challenge = Bearer.Invalid, ClosesConnection = true }
-            : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true });
+            : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true };
     }
 }

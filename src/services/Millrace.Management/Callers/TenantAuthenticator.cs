@@ -17,10 +17,10 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
         Problem.Create(ProblemKinds.KeyMissing) with { Challenge = Bearer.Realm, ClosesConnection = true };
 
     /// <summary>Authenticates the API key and checks that the key has the scope that the policy requires.</summary>
-    public async ValueTask<ManagementAuthResult> AuthenticateAsync(HttpContext context, AccessPolicy access)
+    public async ValueTask<Result<ManagementCaller, Problem>> AuthenticateAsync(
+        HttpContext context, AccessPolicy access)
     {
-        if (Bearer.GetToken(context.Request) is not { } token)
-            return ManagementAuthResult.Failure(MissingKeyProblem);
+        if (Bearer.GetToken(context.Request) is not { } token) return MissingKeyProblem;
         var address = context.Connection.RemoteIpAddress;
         if (!ApiKeyFormat.IsWellFormed(token) || wrong.IsExhausted(address)) return RejectInvalidKey(context);
         try
@@ -30,15 +30,16 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
         }
         catch (IdentityFeedException)
         {
-            return ManagementAuthResult.Failure(Problem.Create(ProblemKinds.DatabaseUnavailable) with
+            return Problem.Create(ProblemKinds.DatabaseUnavailable) with
             {
                 RetryAfter = TimeSpan.FromSeconds(1),
                 ClosesConnection = true,
-            });
+            };
         }
     }
 
-    private ManagementAuthResult Authorize(HttpContext context, IReadOnlyList<IdentityEntry> found, KeyScopes scope)
+    private Result<ManagementCaller, Problem> Authorize(
+        HttpContext context, IReadOnlyList<IdentityEntry> found, KeyScopes scope)
     {
         var key = found.OfType<KeyEntry>().FirstOrDefault();
         var tenant = found.OfType<TenantEntry>().FirstOrDefault();
@@ -46,21 +47,16 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
             && tenant is { IsRemoved: false, State: not TenantState.Deleted };
         if (!isLive) return RejectInvalidKey(context);
         if (tenant!.State == TenantState.Suspended)
-        {
-            return ManagementAuthResult.Failure(
-                Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true });
-        }
-        return key!.Scopes.HasFlag(scope)
-            ? new(new ManagementCaller { Key = key }, null)
-            : ManagementAuthResult.Failure(CreateMissingScopeProblem());
+            return Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true };
+        return key!.Scopes.HasFlag(scope) ? new ManagementCaller { Key = key } : CreateMissingScopeProblem();
     }
 
-    private ManagementAuthResult RejectInvalidKey(HttpContext context)
+    private Problem RejectInvalidKey(HttpContext context)
     {
         var wait = wrong.Record(context.Connection.RemoteIpAddress);
-        return ManagementAuthResult.Failure(wait == TimeSpan.Zero
+        return wait == TimeSpan.Zero
             ? Problem.Create(ProblemKinds.KeyUnknown) with { Challenge = Bearer.Invalid, ClosesConnection = true }
-            : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true });
+            : Problem.Create(ProblemKinds.TooManyWrongKeys) with { RetryAfter = wait, ClosesConnection = true };
     }
 
     private static Problem CreateMissingScopeProblem() =>

@@ -118,7 +118,7 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
                 "overlapSeconds", "expected an integer in the allowed range", $"0 to {OverlapSecondsMax}");
     }
 
-    private static ApiResponse ToResponse(ApiRequest call, TenantRoute at, Outcome<NewKey> outcome) =>
+    private static ApiResponse ToResponse(ApiRequest call, TenantRoute at, Result<NewKey, ManagementError> outcome) =>
         outcome.Error is { } refusal
             ? ManagementErrors.ToProblem(refusal)
             : ApiResponse.Json(

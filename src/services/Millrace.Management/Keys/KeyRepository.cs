@@ -23,7 +23,7 @@ public sealed class KeyRepository
     /// <summary>Creates an API key.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<NewKey>> CreateAsync(
+    public Task<Result<NewKey, ManagementError>> CreateAsync(
         string actor, string tenant, KeyRequest wanted, CancellationToken cancellationToken) =>
         _changes.RunAsync<NewKey>(actor, change => CreateAsync(change, tenant, wanted), cancellationToken);
 
@@ -34,13 +34,13 @@ public sealed class KeyRepository
     /// <param name="key">The ID of the old key.</param>
     /// <param name="overlap">How long the old key remains valid, from 0 to 90 days.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<NewKey>> RotateAsync(
+    public Task<Result<NewKey, ManagementError>> RotateAsync(
         string actor, string tenant, string key, TimeSpan overlap, CancellationToken cancellationToken) =>
         _changes.RunAsync<NewKey>(actor, change => RotateAsync(change, tenant, key, overlap), cancellationToken);
 
     /// <summary>Permanently revokes a key. Idempotent.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<KeyView>> RevokeAsync(
+    public Task<Result<KeyView, ManagementError>> RevokeAsync(
         string actor, string tenant, string key, CancellationToken cancellationToken) =>
         _changes.RunAsync<KeyView>(
             actor,
@@ -70,7 +70,7 @@ public sealed class KeyRepository
     private static Task<KeyRow?> FindAsync(Change change, string tenant, string key) =>
         change.Db.Keys.SingleOrDefaultAsync(row => row.Tenant == tenant && row.Id == key, change.CancellationToken);
 
-    private async Task<Outcome<NewKey>> CreateAsync(Change change, string tenant, KeyRequest wanted)
+    private async Task<Result<NewKey, ManagementError>> CreateAsync(Change change, string tenant, KeyRequest wanted)
     {
         if (await CheckAsync(change, tenant, wanted) is { } refusal) return refusal;
         return Add(change, tenant, wanted);
@@ -105,7 +105,8 @@ public sealed class KeyRepository
         return wanted.ExpiresAt <= change.Now ? ManagementError.Invalid("expiresAt must be in the future.") : null;
     }
 
-    private async Task<Outcome<NewKey>> RotateAsync(Change change, string tenant, string key, TimeSpan overlap)
+    private async Task<Result<NewKey, ManagementError>> RotateAsync(
+        Change change, string tenant, string key, TimeSpan overlap)
     {
         if (overlap < TimeSpan.Zero || overlap > OverlapMax)
             return ManagementError.Invalid($"The overlap must be between 0 and {OverlapMax.TotalDays:0} days.");

@@ -62,7 +62,7 @@ public sealed class OperatorTokens
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="name">A unique name of 1 to 64 characters from <c>a-z 0-9 -</c>.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<string>> CreateAsync(
+    public Task<Result<string, ManagementError>> CreateAsync(
         string actor, string name, OperatorRole role, CancellationToken cancellationToken) =>
         _changes.RunAsync<string>(actor, change => CreateAsync(change, name, role), cancellationToken);
 
@@ -95,7 +95,8 @@ public sealed class OperatorTokens
         return row is null ? null : new Operator("token:" + row.Name, (OperatorRole)row.Role);
     }
 
-    private static async Task<Outcome<string>> CreateAsync(Change change, string name, OperatorRole role)
+    private static async Task<Result<string, ManagementError>> CreateAsync(
+        Change change, string name, OperatorRole role)
     {
         if (!IdentityNames.IsValid(name))
             return ManagementError.Invalid("name must be 1 to 64 characters from a-z, 0-9 and '-'.");
@@ -106,7 +107,7 @@ public sealed class OperatorTokens
             : Add(change, name, role);
     }
 
-    private static Outcome<string> Add(Change change, string name, OperatorRole role)
+    private static Result<string, ManagementError> Add(Change change, string name, OperatorRole role)
     {
         var token = Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(RandomBytes));
         change.Db.OperatorTokens.Add(new OperatorTokenRow

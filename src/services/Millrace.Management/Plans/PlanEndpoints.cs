@@ -79,7 +79,7 @@ internal sealed class PlanEndpoints(PlanRepository plans)
         return ApiResponse.Json(new Page<PlanForm>(items, next), PlanJson.Default.PagePlanForm);
     }
 
-    private static ApiResponse ToResponse(Outcome<PlanView> outcome) => outcome.Error is { } refusal
+    private static ApiResponse ToResponse(Result<PlanView, ManagementError> outcome) => outcome.Error is { } refusal
         ? ManagementErrors.ToProblem(refusal)
         : ApiResponse.Json(
             PlanForm.Create(outcome.Value!), PlanJson.Default.PlanForm, VersionTag.Format(outcome.Value!.Revision));

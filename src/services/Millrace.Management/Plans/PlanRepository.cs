@@ -21,7 +21,7 @@ public sealed class PlanRepository
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<PlanView>> PutAsync(
+    public Task<Result<PlanView, ManagementError>> PutAsync(
         string actor, string plan, PlanTerms terms, long? expected, CancellationToken cancellationToken) =>
         _changes.RunAsync<PlanView>(actor, change => PutAsync(change, plan, terms, expected), cancellationToken);
 
@@ -34,7 +34,7 @@ public sealed class PlanRepository
     }
 
     /// <summary>Returns the current version of a plan.</summary>
-    public async Task<Outcome<PlanView>> FindAsync(string plan, CancellationToken cancellationToken)
+    public async Task<Result<PlanView, ManagementError>> FindAsync(string plan, CancellationToken cancellationToken)
     {
         var found = await _database.ReadAsync(
             db => db.Plans.AsNoTracking().SingleOrDefaultAsync(row => row.Id == plan, cancellationToken));
@@ -54,7 +54,8 @@ public sealed class PlanRepository
 
     private static PlanView ToView(PlanRow row) => new(row.Id, row.Version, ParseTerms(row.Terms), row.Revision);
 
-    private static async Task<Outcome<PlanView>> PutAsync(Change change, string plan, PlanTerms terms, long? expected)
+    private static async Task<Result<PlanView, ManagementError>> PutAsync(
+        Change change, string plan, PlanTerms terms, long? expected)
     {
         if (Check(plan, terms) is { } refusal) return refusal;
         var token = change.CancellationToken;

@@ -21,17 +21,18 @@ internal sealed class PurgeEndpoints(PurgeRepository purges)
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, PurgeBody body)
     {
-        var (purge, error) = await purges.AddAsync(
+        var added = await purges.AddAsync(
             call.Caller.Actor, call.Tenant, body, isRateLimited: call.Caller.Operator is null, call.RequestAborted);
-        if (error is { Code: ManagementErrorCode.Limit })
+        if (added.Error is { Code: ManagementErrorCode.Limit })
         {
-            return Problem.Create(ProblemKinds.TooManyPurges, error.Message) with
+            return Problem.Create(ProblemKinds.TooManyPurges, added.Error.Message) with
             {
                 RetryAfter = PurgeRepository.RateWindow,
             };
         }
-        if (error is not null) return ManagementErrors.ToProblem(error);
-        var id = purge!.Position.ToString(CultureInfo.InvariantCulture);
+        if (!added.IsSuccess) return ManagementErrors.ToProblem(added.Error);
+        var purge = added.Value;
+        var id = purge.Position.ToString(CultureInfo.InvariantCulture);
         return ApiResponse.Json(
             new PurgeForm { Id = id, Tenant = call.Tenant, CreatedAt = purge.At }, PurgeJson.Default.PurgeForm,
             status: StatusCodes.Status202Accepted);

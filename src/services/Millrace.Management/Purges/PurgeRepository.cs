@@ -31,7 +31,7 @@ internal sealed class PurgeRepository(
 
     /// <summary>Records a purge of a tenant's images.</summary>
     /// <param name="isRateLimited">Whether <see cref="StoreOptions.PurgesPerMinute"/> applies.</param>
-    public async Task<Outcome<CachePurge>> AddAsync(
+    public async Task<Result<CachePurge, ManagementError>> AddAsync(
         string actor, string tenant, PurgeBody wanted, bool isRateLimited, CancellationToken cancellationToken)
     {
         if ((Validate("source", wanted.Source, SourceLengthMax) ?? Validate("tag", wanted.Tag, TagLengthMax))
@@ -50,7 +50,7 @@ internal sealed class PurgeRepository(
     /// Records purges that only free space, because their images are not served anymore. They count toward none of the
     /// limits of requested purges, and are dropped instead of being replaced with a wider purge.
     /// </summary>
-    public Task<Outcome<int>> AddAutomaticAsync(
+    public Task<Result<int, ManagementError>> AddAutomaticAsync(
         IReadOnlyList<PurgeScope> scopes, CancellationToken cancellationToken) =>
         changes.RunAsync(SystemActor, change => AddAutomaticAsync(change, scopes), cancellationToken);
 
@@ -103,7 +103,8 @@ internal sealed class PurgeRepository(
             cancellationToken);
     }
 
-    private static async Task<Outcome<int>> AddAutomaticAsync(Change change, IReadOnlyList<PurgeScope> scopes)
+    private static async Task<Result<int, ManagementError>> AddAutomaticAsync(
+        Change change, IReadOnlyList<PurgeScope> scopes)
     {
         var position = await ReadLatestAsync(change);
         var isAudited = false;
@@ -142,7 +143,8 @@ internal sealed class PurgeRepository(
     private static IQueryable<PurgeRow> GetRequested(ManagementDb db) =>
         db.Purges.Where(row => row.Tenant != PurgeRow.Automatic);
 
-    private async Task<Outcome<CachePurge>> AddAsync(Change change, string tenant, PurgeBody wanted, bool isRateLimited)
+    private async Task<Result<CachePurge, ManagementError>> AddAsync(
+        Change change, string tenant, PurgeBody wanted, bool isRateLimited)
     {
         var (db, cancellationToken) = (change.Db, change.CancellationToken);
         if (!await db.Tenants.AnyAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken))

@@ -35,7 +35,7 @@ public sealed class RegionRepository
 
     /// <summary>Creates a region and its feed credential.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
-    public Task<Outcome<IssuedRegion>> CreateAsync(
+    public Task<Result<IssuedRegion, ManagementError>> CreateAsync(
         string actor, string name, RegionSettings settings, CancellationToken cancellationToken) =>
         _changes.RunAsync(actor, change => CreateAsync(change, name, settings), cancellationToken);
 
@@ -44,7 +44,7 @@ public sealed class RegionRepository
     /// </summary>
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
-    public Task<Outcome<RegionRecord>> UpdateAsync(
+    public Task<Result<RegionRecord, ManagementError>> UpdateAsync(
         string actor, string name, RegionSettings settings, long? expected, CancellationToken cancellationToken) =>
         _changes.RunAsync<RegionRecord>(
             actor,
@@ -66,7 +66,7 @@ public sealed class RegionRepository
     /// </summary>
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="overlap">From zero to <see cref="OverlapMax"/>.</param>
-    public Task<Outcome<IssuedRegion>> RotateAsync(
+    public Task<Result<IssuedRegion, ManagementError>> RotateAsync(
         string actor, string name, TimeSpan overlap, CancellationToken cancellationToken) =>
         _changes.RunAsync(actor, change => RotateAsync(change, name, overlap), cancellationToken);
 
@@ -75,7 +75,8 @@ public sealed class RegionRepository
     /// use. Idempotent.
     /// </summary>
     /// <param name="actor">The caller's name for the audit log.</param>
-    public Task<Outcome<RegionRecord>> RemoveAsync(string actor, string name, CancellationToken cancellationToken) =>
+    public Task<Result<RegionRecord, ManagementError>> RemoveAsync(
+        string actor, string name, CancellationToken cancellationToken) =>
         _changes.RunAsync(actor, change => RemoveAsync(change, name), cancellationToken);
 
     /// <summary>Returns the name of the region for which a feed credential is valid, or null.</summary>
@@ -90,7 +91,8 @@ public sealed class RegionRepository
             .Select(row => row.Name).SingleOrDefaultAsync(cancellationToken));
     }
 
-    private static async Task<Outcome<IssuedRegion>> CreateAsync(Change change, string name, RegionSettings settings)
+    private static async Task<Result<IssuedRegion, ManagementError>> CreateAsync(
+        Change change, string name, RegionSettings settings)
     {
         if (!RegionNames.IsValid(name))
             return ManagementError.Invalid("A region name must be 1 to 32 characters from a-z, 0-9 and '-'.");
@@ -110,7 +112,8 @@ public sealed class RegionRepository
         return IssueCredential(row);
     }
 
-    private static async Task<Outcome<IssuedRegion>> RotateAsync(Change change, string name, TimeSpan overlap)
+    private static async Task<Result<IssuedRegion, ManagementError>> RotateAsync(
+        Change change, string name, TimeSpan overlap)
     {
         if (overlap < TimeSpan.Zero || overlap > OverlapMax)
             return ManagementError.Invalid($"The overlap must be from 0 to {OverlapMax.Days} days.");
@@ -123,7 +126,7 @@ public sealed class RegionRepository
         return IssueCredential(row);
     }
 
-    private static async Task<Outcome<RegionRecord>> RemoveAsync(Change change, string name)
+    private static async Task<Result<RegionRecord, ManagementError>> RemoveAsync(Change change, string name)
     {
         if (await FindAsync(change, name) is not { } row) return ManagementError.NotFound("region");
         if (row.RemovedAt is not null) return ToRecord(row);

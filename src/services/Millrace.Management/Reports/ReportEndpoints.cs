@@ -79,10 +79,10 @@ internal sealed class ReportEndpoints(
             async call =>
             {
                 if (CheckRate(call) is { } limited) return limited;
-                var (tenant, error) = await tenants.FindAsync(call.Tenant, call.RequestAborted);
-                return error is null
-                    ? await ReportAccess.GuardAsync(call, request => handle(request, tenant!))
-                    : ManagementErrors.ToProblem(error);
+                var tenant = await tenants.FindAsync(call.Tenant, call.RequestAborted);
+                return tenant.IsSuccess
+                    ? await ReportAccess.GuardAsync(call, request => handle(request, tenant.Value))
+                    : ManagementErrors.ToProblem(tenant.Error);
             });
     }
 

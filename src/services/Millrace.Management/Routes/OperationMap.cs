@@ -81,9 +81,9 @@ internal sealed class OperationMap(RouteTable routes, string prefix, JsonSeriali
     private static async Task<Problem?> ResolveTenantAsync(HttpContext context)
     {
         if (context.Request.RouteValues["tenant"] is not string text) return null;
-        var (id, error) = await context.RequestServices.GetRequiredService<TenantNames>()
+        var id = await context.RequestServices.GetRequiredService<TenantNames>()
             .ResolveAsync(text, context.RequestAborted);
-        context.Request.RouteValues["tenant"] = id;
-        return error is null ? null : ManagementErrors.ToProblem(error);
+        context.Request.RouteValues["tenant"] = id.Value;
+        return id.IsSuccess ? null : ManagementErrors.ToProblem(id.Error);
     }
 }

@@ -18,7 +18,7 @@ public sealed class TenantNames
     /// Returns the ID, or an error. An ID takes precedence over a name, and also finds an erased tenant, whose billing
     /// history remains. A name refers to a deleted tenant only if no other tenant has that name.
     /// </summary>
-    public async Task<Outcome<string>> ResolveAsync(string text, CancellationToken cancellationToken)
+    public async Task<Result<string, ManagementError>> ResolveAsync(string text, CancellationToken cancellationToken)
     {
         var matches = PlainText.IsValid(text, LengthMax)
             ? await _database.ReadAsync(db => FindAsync(db, text, cancellationToken))

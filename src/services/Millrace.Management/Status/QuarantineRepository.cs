@@ -29,7 +29,7 @@ internal sealed class QuarantineRepository(ChangeLog changes, DatabaseConnector 
 
     /// <summary>Releases an image in all regions that have quarantined it, when their edges next report.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public async Task<Outcome<QuarantinedImage>> ReleaseAsync(
+    public async Task<Result<QuarantinedImage, ManagementError>> ReleaseAsync(
         string actor, string id, CancellationToken cancellationToken)
     {
         var found = (await database.ReadAsync(db => FindAsync(db, cancellationToken)))

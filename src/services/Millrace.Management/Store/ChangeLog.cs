@@ -19,8 +19,9 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
     /// </param>
     /// <param name="cancellationToken">Rolls back the change if the commit has not started.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public async Task<Outcome<T>> RunAsync<T>(
-        string actor, Func<Change, Task<Outcome<T>>> change, CancellationToken cancellationToken)
+    public async Task<Result<T, ManagementError>> RunAsync<T>(
+        string actor, Func<Change, Task<Result<T, ManagementError>>> change, CancellationToken cancellationToken)
+        where T : notnull
     {
         for (var number = 1; ; number++)
         {
@@ -41,8 +42,10 @@ internal sealed class ChangeLog(DatabaseConnector database, ChangeSignal signal,
         }
     }
 
-    private async Task<Outcome<T>> RunAttemptAsync<T>(
-        string actor, Func<Change, Task<Outcome<T>>> change, CommitState commit, CancellationToken cancellationToken)
+    private async Task<Result<T, ManagementError>> RunAttemptAsync<T>(
+        string actor, Func<Change, Task<Result<T, ManagementError>>> change, CommitState commit,
+        CancellationToken cancellationToken)
+        where T : notnull
     {
         await using var db = database.Open();
         await using var transaction = await db.Database.BeginTransactionAsync(cancellationToken);

@@ -45,7 +45,8 @@ public sealed class ExtrasRepository
     /// <summary>
     /// Returns a tenant's settings, including secrets. Secrets must never be included in list responses.
     /// </summary>
-    public async Task<Outcome<TenantExtras>> FindAsync(string tenant, CancellationToken cancellationToken)
+    public async Task<Result<TenantExtras, ManagementError>> FindAsync(
+        string tenant, CancellationToken cancellationToken)
     {
         var found = await _database.ReadAsync(db => db.Tenants.AsNoTracking()
             .SingleOrDefaultAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken));
@@ -57,8 +58,8 @@ public sealed class ExtrasRepository
     /// <param name="edit">Computes the new settings from the current ones. May be called more than once.</param>
     /// <param name="expected">The tenant's expected current revision, or null to skip the concurrency check.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> UpdateAsync(
-        string actor, string tenant, Func<TenantExtras, Outcome<TenantExtras>> edit, long? expected,
+    public Task<Result<TenantView, ManagementError>> UpdateAsync(
+        string actor, string tenant, Func<TenantExtras, Result<TenantExtras, ManagementError>> edit, long? expected,
         CancellationToken cancellationToken) =>
         _tenants.EditAsync(
             actor, tenant, expected, (change, row) => ApplyAsync(change, row, edit), cancellationToken);
@@ -67,7 +68,7 @@ public sealed class ExtrasRepository
     /// Updates a tenant's budgets without validating its other settings. Otherwise, a tenant could disable the
     /// operator's budget by filling its settings up to the size limit.
     /// </summary>
-    internal Task<Outcome<TenantView>> UpdateBudgetsAsync(
+    internal Task<Result<TenantView, ManagementError>> UpdateBudgetsAsync(
         string actor, string tenant, Func<IReadOnlyList<TenantBudget>, IEnumerable<TenantBudget>> edit,
         CancellationToken cancellationToken) => _tenants.EditAsync(
         actor, tenant, expected: null,
@@ -85,15 +86,15 @@ public sealed class ExtrasRepository
         : JsonSerializer.Deserialize(_sealing.Decrypt(row.Extras, row.Id), StoreJson.Default.TenantExtras)!;
 
     private async Task<ManagementError?> ApplyAsync(
-        Change change, TenantRow row, Func<TenantExtras, Outcome<TenantExtras>> edit)
+        Change change, TenantRow row, Func<TenantExtras, Result<TenantExtras, ManagementError>> edit)
     {
         if (row.State == TenantState.Deleted)
             return ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first.");
         var before = Decrypt(row);
         var outcome = edit(before);
-        if (outcome.Error is { } refused) return refused;
-        if (Check(before, outcome.Value!) is { } sentence) return ManagementError.Invalid(sentence);
-        var after = Canonicalize(outcome.Value!);
+        if (!outcome.IsSuccess) return outcome.Error;
+        if (Check(before, outcome.Value) is { } sentence) return ManagementError.Invalid(sentence);
+        var after = Canonicalize(outcome.Value);
         return await UpdateHostsAsync(change, row.Id, after.Hosts) ?? Save(change, row, before, after, BytesMax);
     }
 

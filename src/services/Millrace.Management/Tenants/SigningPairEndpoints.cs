@@ -80,7 +80,8 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
     }
 
-    private Task<Outcome<TenantView>> SetAsync(ApiRequest call, string id, UrlSigningPair? pair) => extras.UpdateAsync(
+    private Task<Result<TenantView, ManagementError>> SetAsync(
+        ApiRequest call, string id, UrlSigningPair? pair) => extras.UpdateAsync(
         call.Caller.Actor, call.Tenant,
         before =>
         {

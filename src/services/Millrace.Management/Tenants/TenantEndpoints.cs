@@ -129,10 +129,11 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     }
 
     private static async Task<ApiResponse> SetStateAsync(
-        ApiRequest call, Func<string, string, long?, CancellationToken, Task<Outcome<TenantView>>> set) =>
+        ApiRequest call,
+        Func<string, string, long?, CancellationToken, Task<Result<TenantView, ManagementError>>> set) =>
         ToResponse(await set(call.Caller.Actor, call.Tenant, null, call.RequestAborted));
 
-    private static ApiResponse ToResponse(Outcome<TenantView> outcome) =>
+    private static ApiResponse ToResponse(Result<TenantView, ManagementError> outcome) =>
         outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ToResponse(outcome.Value!, null);
 
     private static ApiResponse ToResponse(TenantView tenant, PlanTerms? terms) => ApiResponse.Json(

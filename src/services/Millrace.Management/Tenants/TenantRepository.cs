@@ -40,18 +40,18 @@ public sealed class TenantRepository
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <param name="tenants">Between 1 and <see cref="ImportMax"/> tenants.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<IReadOnlyList<TenantView>>> CreateAsync(
+    public Task<Result<IReadOnlyList<TenantView>, ManagementError>> CreateAsync(
         string actor, IReadOnlyList<NewTenant> tenants, CancellationToken cancellationToken) =>
         _changes.RunAsync<IReadOnlyList<TenantView>>(
             actor, change => CreateAsync(change, tenants), cancellationToken);
 
     /// <summary>Creates a tenant.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public async Task<Outcome<TenantView>> CreateAsync(
+    public async Task<Result<TenantView, ManagementError>> CreateAsync(
         string actor, NewTenant tenant, CancellationToken cancellationToken)
     {
         var outcome = await CreateAsync(actor, [tenant], cancellationToken);
-        return outcome.Error is { } refusal ? refusal : outcome.Value![0];
+        return outcome.IsSuccess ? outcome.Value[0] : outcome.Error;
     }
 
     /// <summary>Updates a tenant's name, plan, limit overrides or allowed regions.</summary>
@@ -59,13 +59,13 @@ public sealed class TenantRepository
     /// <param name="wanted">The new values. Null properties are left unchanged.</param>
     /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> UpdateAsync(
+    public Task<Result<TenantView, ManagementError>> UpdateAsync(
         string actor, string tenant, TenantChange wanted, long? expected, CancellationToken cancellationToken) =>
         EditAsync(actor, tenant, expected, (change, row) => ApplyAsync(change, row, wanted), cancellationToken);
 
     /// <summary>Suspends a tenant, so that its requests are rejected until it is resumed.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> SuspendAsync(
+    public Task<Result<TenantView, ManagementError>> SuspendAsync(
         string actor, string tenant, long? expected, CancellationToken cancellationToken) =>
         SetStateAsync(actor, "tenant.suspend", tenant, expected, TenantState.Suspended, cancellationToken);
 
@@ -73,7 +73,7 @@ public sealed class TenantRepository
     /// Resumes a suspended tenant, or restores a deleted tenant to its previous state during the grace period.
     /// </summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> ResumeAsync(
+    public Task<Result<TenantView, ManagementError>> ResumeAsync(
         string actor, string tenant, long? expected, CancellationToken cancellationToken) =>
         SetStateAsync(actor, "tenant.resume", tenant, expected, TenantState.Active, cancellationToken);
 
@@ -82,12 +82,12 @@ public sealed class TenantRepository
     /// period ends, after which its name, keys and secrets are purged. Idempotent.
     /// </summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public Task<Outcome<TenantView>> DeleteAsync(
+    public Task<Result<TenantView, ManagementError>> DeleteAsync(
         string actor, string tenant, long? expected, CancellationToken cancellationToken) =>
         SetStateAsync(actor, "tenant.delete", tenant, expected, TenantState.Deleted, cancellationToken);
 
     /// <summary>Returns a tenant that has not been purged.</summary>
-    public async Task<Outcome<TenantView>> FindAsync(string tenant, CancellationToken cancellationToken)
+    public async Task<Result<TenantView, ManagementError>> FindAsync(string tenant, CancellationToken cancellationToken)
     {
         var found = await _database.ReadAsync(db => db.Tenants.AsNoTracking()
             .SingleOrDefaultAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken));
@@ -140,7 +140,7 @@ public sealed class TenantRepository
         Regions = row.GetRegions(),
     };
 
-    internal Task<Outcome<TenantView>> EditAsync(
+    internal Task<Result<TenantView, ManagementError>> EditAsync(
         string actor, string tenant, long? expected, Func<Change, TenantRow, Task<ManagementError?>> edit,
         CancellationToken cancellationToken) =>
         _changes.RunAsync<TenantView>(
@@ -159,7 +159,7 @@ public sealed class TenantRepository
 
     private static string NewId() => TenantFilter.IdPrefix + RandomNumberGenerator.GetString(IdAlphabet, IdLength);
 
-    private static async Task<Outcome<IReadOnlyList<TenantView>>> CreateAsync(
+    private static async Task<Result<IReadOnlyList<TenantView>, ManagementError>> CreateAsync(
         Change change, IReadOnlyList<NewTenant> tenants)
     {
         if (tenants.Count is < 1 or > ImportMax)
@@ -184,8 +184,7 @@ public sealed class TenantRepository
         }
         foreach (var row in rows) Add(change, row);
         change.AssignRevisions();
-        IReadOnlyList<TenantView> made = rows.ConvertAll(ToView);
-        return new Outcome<IReadOnlyList<TenantView>>(made, null);
+        return rows.ConvertAll(ToView);
     }
 
     // The ID of an erased tenant is not available either, because its billing history remains.
@@ -254,7 +253,7 @@ public sealed class TenantRepository
     private static string FormatForAudit(TenantRow row) =>
         $"{row.Name}, plan {row.Plan}, {row.Overrides ?? "no exceptions"}{AllowedRegions.FormatForAudit(row)}";
 
-    private Task<Outcome<TenantView>> SetStateAsync(
+    private Task<Result<TenantView, ManagementError>> SetStateAsync(
         string actor, string action, string tenant, long? expected, TenantState state,
         CancellationToken cancellationToken) =>
         EditAsync(
@@ -287,7 +286,7 @@ public sealed class TenantRepository
         ? null
         : ManagementError.Invalid($"The tenant name must have 1 to {NameMax} characters and no control characters.");
 
-    private async Task<Outcome<int>> PurgeAsync(Change change)
+    private async Task<Result<int, ManagementError>> PurgeAsync(Change change)
     {
         var before = change.Now - _options.DeletionGrace;
         var rows = await change.Db.Tenants

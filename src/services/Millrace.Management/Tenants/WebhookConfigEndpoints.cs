@@ -83,7 +83,7 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
 
     // The edit may be retried. The result of the last attempt is the stored value.
     private async Task<ApiResponse> SetAsync(
-        ApiRequest call, string name, string fresh, Func<TenantEndpoint?, Outcome<TenantEndpoint>> edit)
+        ApiRequest call, string name, string fresh, Func<TenantEndpoint?, Result<TenantEndpoint, ManagementError>> edit)
     {
         TenantEndpoint? made = null;
         var outcome = await extras.UpdateAsync(

@@ -1,17 +1,5 @@
 namespace Millrace.Management;
 
-/// <summary>The result of a management operation: either a value or an expected error.</summary>
-/// <param name="Value">The value. Undefined if the operation failed.</param>
-/// <param name="Error">The error, or null on success.</param>
-public readonly record struct Outcome<T>(T? Value, ManagementError? Error)
-{
-    /// <summary>Creates a successful result.</summary>
-    public static implicit operator Outcome<T>(T value) => new(value, null);
-
-    /// <summary>Creates a failed result.</summary>
-    public static implicit operator Outcome<T>(ManagementError refusal) => new(default, refusal);
-}
-
 /// <summary>An expected error from a management operation.</summary>
 /// <param name="Message">
 /// A message that tells the caller what is wrong and what is allowed. Must not contain secrets.
