@@ -8,11 +8,7 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Regions;
-<<<<<<< HEAD
-=======
-using Millrace.Edge.Tests.Api.Jobs;
 using Millrace.Primitives;
->>>>>>> 1a03d8d3 (edge: Use the shared result type for callers, uploads, watermarks and accepted jobs)
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http;
