@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Millrace.Core.Originals;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Core.Api;
@@ -19,13 +18,6 @@ public sealed record OriginalDto(
 {
     [Description("The point that crops keep in view. Included only if the original has one.")]
     public FocalPointDto? FocalPoint { get; init; }
-
-    public static OriginalDto From(StoredOriginal original) => new(
-        original.Path, original.Source, original.Bytes, original.Sha256, original.ETag, original.Format,
-        original.ContentType, original.Width, original.Height, original.ModifiedAt)
-    {
-        FocalPoint = original.FocalPoint is { } point ? FocalPointDto.From(point) : null,
-    };
 }
 
 public sealed record FocalPointDto(

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Millrace.Core.Originals;
 
 namespace Millrace.Core.Api;
 
@@ -9,12 +8,7 @@ public sealed record TrashEntryDto(
     [property: Description("Why the original is in the trash: deleted or replaced.")] string Reason,
     [property: Description("When the original was deleted or replaced.")] DateTimeOffset DeletedAt,
     [property: Description("When the entry expires. A full trash drops it sooner.")] DateTimeOffset ExpiresAt,
-    OriginalDto Original)
-{
-    public static TrashEntryDto From(TrashedOriginal entry, TimeSpan keep) => new(
-        entry.Id, entry.IsReplaced ? "replaced" : "deleted", entry.DeletedAt, entry.DeletedAt + keep,
-        OriginalDto.From(entry.Original));
-}
+    OriginalDto Original);
 
 public sealed record TrashPageDto(
     IReadOnlyList<TrashEntryDto> Entries,

@@ -27,7 +27,7 @@ public interface IOriginalsFeed
 }
 
 /// <summary>Selects the cached images of one version of an original.</summary>
-/// <param name="Tag">The <see cref="StoredOriginal.CacheTag"/> of the outdated version.</param>
+/// <param name="Tag">The cache tag of the outdated version.</param>
 public sealed record OriginalPurge(string Tenant, string Source, string Tag);
 
 /// <summary>

@@ -7,19 +7,19 @@ namespace Millrace.Core.Originals;
 /// <summary>Builds the object store keys of stored originals. Paths never appear in keys.</summary>
 /// <remarks>
 /// <list type="bullet">
-/// <item><c>originals/{tenant}/commits/{number}</c>: an <see cref="IndexCommit"/>.</item>
-/// <item><c>originals/{tenant}/nodes/{commit number}.{commit ID}.{n}</c>: an <see cref="IndexNode"/>, a
-/// <see cref="TrashState"/>, or the history of stored bytes.</item>
+/// <item><c>originals/{tenant}/commits/{number}</c>: a commit of the index.</item>
+/// <item><c>originals/{tenant}/nodes/{commit number}.{commit ID}.{n}</c>: a node of the index, the state of
+/// the trash, or the history of stored bytes.</item>
 /// <item><c>originals/{tenant}/contents/{version}</c>: an uploaded file.</item>
 /// <item><c>originals/{tenant}/collected</c>: the number of the last commit whose garbage has been deleted.</item>
 /// <item><c>original-changes/{ID}.{tenant}</c>: announces a write to the sweep, and contains the path.</item>
-/// <item><c>original-trash/{tenant}/{name}~{time}</c>: an empty object for each <see cref="TrashState"/>, with the Unix
+/// <item><c>original-trash/{tenant}/{name}~{time}</c>: an empty object for each state of a trash, with the Unix
 /// time in milliseconds at which its first file expires, or 0.</item>
 /// <item><c>original-tenants/{tenant}</c> and <c>original-erasures/{tenant}</c>: empty objects that list the tenants
 /// that have stored originals, and the tenants that have been erased.</item>
 /// </list>
 /// </remarks>
-internal static class OriginalKeys
+public static class OriginalKeys
 {
     public const string Changes = "original-changes/";
     public const string Tenants = "original-tenants/";
@@ -55,9 +55,14 @@ internal static class OriginalKeys
     /// <param name="id">A version 7 ID, so that a listing returns the oldest change first.</param>
     public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{Changes}{id:N}.{tenant}");
 
-    public static bool IsIndex(string key) => key.StartsWith(Changes, StringComparison.Ordinal)
-        || key.StartsWith(Trash, StringComparison.Ordinal)
-        || (key.StartsWith("originals/", StringComparison.Ordinal) && key.Split('/') is not [_, _, "contents", _]);
+    /// <summary>Returns whether an object belongs to the index. A deletion writes only such objects.</summary>
+    public static bool IsIndex(ObjectKey key)
+    {
+        var text = key.ToString();
+        if (text.StartsWith("originals/", StringComparison.Ordinal))
+            return text.Split('/') is not [_, _, "contents", _];
+        return text.StartsWith(Changes, StringComparison.Ordinal) || text.StartsWith(Trash, StringComparison.Ordinal);
+    }
 
     /// <summary>Parses the result of <see cref="Change"/>. Returns null for any other key.</summary>
     public static (string Tenant, Guid Id)? ParseChange(ObjectKey key) =>

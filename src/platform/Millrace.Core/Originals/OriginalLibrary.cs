@@ -43,9 +43,6 @@ public sealed class OriginalLibrary
     /// <summary>Whether the store's disk is almost full, so that garbage should not be kept.</summary>
     public bool IsLowOnSpace => _garbage.IsLowOnSpace;
 
-    /// <summary>Returns whether an object belongs to the index. A deletion writes only such objects.</summary>
-    public static bool IsIndexKey(ObjectKey key) => OriginalKeys.IsIndex(key.ToString());
-
     /// <summary>Returns the current original at a path, or null if there is none.</summary>
     public async Task<StoredOriginal?> FindAsync(string tenant, string path, CancellationToken cancellationToken)
     {

@@ -72,7 +72,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
-        if (length <= _options.RowBytesMax || OriginalLibrary.IsIndexKey(key))
+        if (length <= _options.RowBytesMax || OriginalKeys.IsIndex(key))
         {
             var bytes = new byte[length];
             await ContentTransfer.ReadAsync(content, bytes, cancellationToken);
@@ -213,7 +213,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private async Task<PutOutcome> PutAsync(ObjectRow row, PutMode mode, CancellationToken cancellationToken)
     {
         // The index may use the reserved space, because deleting an original writes to it first.
-        var bytes = OriginalLibrary.IsIndexKey(row.Head.Key) ? 0 : row.Bytes?.Length ?? 0;
+        var bytes = OriginalKeys.IsIndex(row.Head.Key) ? 0 : row.Bytes?.Length ?? 0;
         var (outcome, useless) = await _writer.ExecuteAsync(
             table =>
             {

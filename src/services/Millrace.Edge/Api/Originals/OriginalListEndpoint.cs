@@ -50,7 +50,7 @@ internal sealed class OriginalListEndpoint(ApiErrorHandler errors, OriginalLibra
         }
         var page = await library.ListAsync(caller.Tenant, selection, context.RequestAborted);
         await ApiJson.SendAsync(context, new OriginalPageDto(
-            [.. page.Originals.Select(OriginalDto.From)], page.Next is { } next ? ToCursor(next) : null,
+            [.. page.Originals.Select(OriginalResponse.ToDto)], page.Next is { } next ? ToCursor(next) : null,
             page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax)
         { Folders = selection.GroupsFolders ? page.Folders : null });
         return null;

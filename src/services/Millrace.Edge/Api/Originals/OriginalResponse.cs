@@ -19,8 +19,19 @@ internal static class OriginalResponse
         context.Response.Headers.ETag = original.ETag;
         if (isNew) context.Response.Headers.Location = OriginalRequest.GetUrl(context.Request.PathBase, original.Path);
         return ApiJson.SendAsync(
-            context, OriginalDto.From(original), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+            context, ToDto(original), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
+
+    public static OriginalDto ToDto(StoredOriginal original) => new(
+        original.Path, original.Source, original.Bytes, original.Sha256, original.ETag, original.Format,
+        original.ContentType, original.Width, original.Height, original.ModifiedAt)
+    {
+        FocalPoint = original.FocalPoint is { } point ? FocalPointDto.From(point) : null,
+    };
+
+    public static TrashEntryDto ToDto(TrashedOriginal entry, TimeSpan keep) => new(
+        entry.Id, entry.IsReplaced ? "replaced" : "deleted", entry.DeletedAt, entry.DeletedAt + keep,
+        ToDto(entry.Original));
 
     /// <summary>Returns the error for a write, or null if the write took effect.</summary>
     public static Problem? ToProblem(WriteResult result, WriteConditions conditions) => result.Status switch

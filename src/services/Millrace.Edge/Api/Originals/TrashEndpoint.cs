@@ -32,7 +32,7 @@ internal sealed partial class TrashEndpoint(
         var page = await libraries.Select(caller).Trash
             .ListAsync(caller.Tenant, query with { Limit = limit }, context.RequestAborted);
         await ApiJson.SendAsync(context, new TrashPageDto(
-            [.. page.Entries.Select(entry => TrashEntryDto.From(entry, page.Keep))], page.Next,
+            [.. page.Entries.Select(entry => OriginalResponse.ToDto(entry, page.Keep))], page.Next,
             (long)page.Keep.TotalSeconds, page.Bytes, page.Count));
         return null;
     });
