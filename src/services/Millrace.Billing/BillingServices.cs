@@ -7,8 +7,8 @@ using Millrace.Billing.Plans;
 using Millrace.Billing.Regions;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
 using Millrace.Core.Usage;
+using Millrace.Originals;
 
 namespace Millrace.Billing;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Millrace.Billing.Originals;
 using Millrace.Billing.Tests.Regions;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 
 namespace Millrace.Billing.Tests.Originals;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Options;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Storage.Files;
 using Millrace.Testing;
 using Millrace.Testing.Servers;

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Imaging.Transforms;
+using Millrace.Originals;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 
 namespace Millrace.Core.Tests.Originals;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 
 namespace Millrace.Core.Tests.Originals;

@@ -1,5 +1,5 @@
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 

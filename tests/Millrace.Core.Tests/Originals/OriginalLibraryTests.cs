@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 

@@ -1,4 +1,4 @@
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 
 namespace Millrace.Core.Tests.Originals;

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 

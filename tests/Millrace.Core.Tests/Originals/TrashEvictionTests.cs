@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Core.Originals;
+using Millrace.Originals;
 using static Millrace.Core.Tests.Originals.LibraryHarness;
 
 namespace Millrace.Core.Tests.Originals;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Storage.Files;
 using Millrace.Storage.S3;
 

@@ -5,7 +5,6 @@ using Millrace.Billing.Regions;
 using Millrace.Billing.Reports;
 using Millrace.Configuration;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
 using Millrace.Core.Reports;
 using Millrace.Core.Usage;
 using Millrace.Hosting.Bills;
@@ -13,6 +12,7 @@ using Millrace.Hosting.Configuration;
 using Millrace.Management.Plans;
 using Millrace.Management.Regions;
 using Millrace.Management.Tenants;
+using Millrace.Originals;
 
 namespace Millrace.Hosting.Roles;
 

@@ -1,7 +1,7 @@
-using Millrace.Core.Originals;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
+using Millrace.Originals;
 
 namespace Millrace.Hosting.SingleServer;
 

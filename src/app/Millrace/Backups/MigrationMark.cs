@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Backups;
 

@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 using Millrace.Sqlite;
 
 namespace Millrace.Backups;

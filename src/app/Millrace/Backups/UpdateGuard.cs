@@ -1,5 +1,5 @@
-using Millrace.Core.Originals;
 using Millrace.Hosting.SingleServer;
+using Millrace.Originals;
 using static Millrace.Backups.BackupDirectory;
 
 namespace Millrace.Backups;

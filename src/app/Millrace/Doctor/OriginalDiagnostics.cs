@@ -1,6 +1,6 @@
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
 using Millrace.Hosting.Roles;
+using Millrace.Originals;
 
 namespace Millrace.Doctor;
 

@@ -2,11 +2,11 @@ using System.CommandLine;
 using Millrace.Backups;
 using Millrace.Connections;
 using Millrace.Convert;
-using Millrace.Core.Originals;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
+using Millrace.Originals;
 using Millrace.Roles;
 using static Millrace.StoredOriginals.OriginalsConnection;
 

@@ -5,6 +5,7 @@ using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Core.Originals;
 using Millrace.Hosting;
+using Millrace.Originals;
 using static Millrace.StoredOriginals.TrashOptions;
 
 namespace Millrace.StoredOriginals;

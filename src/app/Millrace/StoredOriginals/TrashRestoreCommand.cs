@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Net;
 using Millrace.Client;
 using Millrace.Connections;
-using Millrace.Core.Originals;
 using Millrace.Hosting;
+using Millrace.Originals;
 using static Millrace.StoredOriginals.TrashOptions;
 using SkippedEntryDto = Millrace.Core.Api.SkippedEntryDto;
 

@@ -1,7 +1,7 @@
 using Millrace.Billing.Raw;
 using Millrace.Billing.Regions;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Billing.Originals;
 

@@ -1,5 +1,5 @@
 using System.Numerics;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Billing.Originals;
 

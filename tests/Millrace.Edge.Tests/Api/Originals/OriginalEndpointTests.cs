@@ -6,6 +6,7 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Originals;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Originals;

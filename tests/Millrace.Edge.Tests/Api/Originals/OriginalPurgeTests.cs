@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Purges;
+using Millrace.Originals;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Api.Originals;

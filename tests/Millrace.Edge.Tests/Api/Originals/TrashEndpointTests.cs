@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
 using Millrace.Edge.Api.Originals;
+using Millrace.Originals;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Api.Originals.OriginalsServer;
 

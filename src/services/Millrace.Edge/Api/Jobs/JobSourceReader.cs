@@ -14,6 +14,7 @@ using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Jobs;
 

@@ -1,4 +1,5 @@
 using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

@@ -5,6 +5,7 @@ using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

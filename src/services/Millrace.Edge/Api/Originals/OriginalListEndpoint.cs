@@ -7,6 +7,7 @@ using Millrace.Core.Api;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

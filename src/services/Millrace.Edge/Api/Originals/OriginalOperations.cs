@@ -1,8 +1,8 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Api;
-using Millrace.Core.Originals;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
+using Millrace.Originals;
 using Millrace.Web.OpenApi;
 using static Millrace.Web.OpenApi.Schemas;
 

@@ -11,6 +11,7 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

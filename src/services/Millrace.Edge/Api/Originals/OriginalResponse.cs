@@ -1,8 +1,8 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
-using Millrace.Core.Originals;
 using Millrace.Edge.Http.Problems;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

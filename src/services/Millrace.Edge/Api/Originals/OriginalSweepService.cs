@@ -7,6 +7,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Identity.Following;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

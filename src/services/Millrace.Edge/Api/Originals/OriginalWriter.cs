@@ -3,11 +3,11 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

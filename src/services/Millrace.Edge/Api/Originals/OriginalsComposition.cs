@@ -3,11 +3,11 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery;
@@ -9,6 +8,7 @@ using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Originals;
 using Millrace.Urls;
 using Millrace.Urls.Signing;
 

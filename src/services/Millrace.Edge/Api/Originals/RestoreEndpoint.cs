@@ -1,11 +1,11 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

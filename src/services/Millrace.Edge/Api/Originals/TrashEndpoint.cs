@@ -3,10 +3,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Api;
-using Millrace.Core.Originals;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Originals;
 using Millrace.Core.Telemetry;
 using Millrace.Edge.Http.Telemetry;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

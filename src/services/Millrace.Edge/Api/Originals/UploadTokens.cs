@@ -4,7 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Millrace.Core.Objects;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 

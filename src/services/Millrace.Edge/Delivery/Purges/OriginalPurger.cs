@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Delivery.Purges;
 

@@ -5,6 +5,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Http.Problems;
 using Millrace.Identity.Following;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Delivery.Sources;
 

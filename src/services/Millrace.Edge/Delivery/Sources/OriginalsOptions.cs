@@ -1,5 +1,5 @@
 using System.ComponentModel.DataAnnotations;
-using Millrace.Core.Originals;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Delivery.Sources;
 

@@ -1,0 +1,38 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Millrace.Core.Objects;
+
+namespace Millrace.Originals;
+
+/// <summary>Reads and writes the JSON objects of the index of originals.</summary>
+internal static class IndexObjects
+{
+    /// <summary>Returns an object's value, or the default value if the object does not exist.</summary>
+    public static async Task<T?> ReadJsonAsync<T>(
+        this IObjectStore store, ObjectKey key, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    {
+        await using var found = await store.GetAsync(key, null, cancellationToken);
+        try
+        {
+            return found is null
+                ? default
+                : await JsonSerializer.DeserializeAsync(found.Content, type, cancellationToken);
+        }
+        catch (JsonException exception)
+        {
+            throw new ObjectStoreException(
+                ObjectStoreFault.Broken, $"The object '{key}' is corrupt. Restore it from a backup.", exception);
+        }
+    }
+
+    public static Task<PutOutcome> WriteJsonAsync<T>(
+        this IObjectStore store, ObjectKey key, T value, JsonTypeInfo<T> type, PutMode mode,
+        CancellationToken cancellationToken) =>
+        store.PutAsync(key, JsonSerializer.SerializeToUtf8Bytes(value, type), mode, cancellationToken);
+
+    /// <summary>Creates the exception for an object that the index refers to but that does not exist.</summary>
+    public static ObjectStoreException Missing(ObjectKey key) => new(
+        ObjectStoreFault.Broken,
+        $"The object '{key}' is missing. Restore it from a backup, and check that no lifecycle rule deletes objects "
+        + "under originals/.");
+}

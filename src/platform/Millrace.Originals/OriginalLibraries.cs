@@ -1,0 +1,55 @@
+using Millrace.Core.Identity;
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+
+namespace Millrace.Originals;
+
+/// <summary>Selects the store that contains a tenant's originals. Thread-safe.</summary>
+/// <param name="store">The region's own object store.</param>
+/// <param name="shared">The store that regions share, or null if there is none.</param>
+public sealed class OriginalLibraries(
+    IObjectStore store, TimeProvider time, SharedOriginalsStore? shared = null, TrashEvictionHandler? onEvicted = null)
+{
+    private readonly OriginalLibrary _own = new(store, time, onEvicted);
+    private readonly OriginalLibrary? _shared = shared is null ? null : new(shared.Store, time, onEvicted);
+
+    /// <summary>The region's own library, followed by the shared library if there is one.</summary>
+    public IReadOnlyList<OriginalLibrary> All => _shared is null ? [_own] : [_own, _shared];
+
+    /// <summary>Returns the shared library if there is one and the tenant's data may be stored there.</summary>
+    public OriginalLibrary Select(in Caller caller) =>
+        _shared is null || (caller.Extras?.Regions is { Count: > 0 } allowed && !allowed.Contains(shared!.Region))
+            ? _own
+            : _shared;
+
+    /// <summary>Stores <see cref="SharedOriginalsStore.Marker"/> if the region uses a shared store.</summary>
+    /// <exception cref="ObjectStoreException">The region's own store failed.</exception>
+    public async Task MarkSharingAsync(CancellationToken cancellationToken)
+    {
+        var marker = SharedOriginalsStore.Marker;
+        if (_shared is null || await store.HeadAsync(marker, cancellationToken) is not null) return;
+        await store.PutAsync(marker, ReadOnlyMemory<byte>.Empty, PutMode.Create, cancellationToken);
+    }
+
+    /// <summary>Returns <see cref="All"/>, or only the shared library if both are in the same store.</summary>
+    /// <exception cref="ObjectStoreException">A store failed.</exception>
+    public async Task<IReadOnlyList<OriginalLibrary>> FindDistinctAsync(CancellationToken cancellationToken) =>
+        _shared is not null && await StoreIdentity.AreSameAsync(_shared.Store, store, cancellationToken)
+            ? [_shared]
+            : All;
+
+    /// <summary>Returns the key of the object that contains an original's file.</summary>
+    public static ObjectKey GetContentKey(string tenant, StoredOriginal original) =>
+        OriginalKeys.Content(tenant, original.Version);
+}
+
+/// <summary>An object store for originals that several regions use.</summary>
+/// <param name="Region">The name of the region in which the store keeps its data.</param>
+public sealed record SharedOriginalsStore(IObjectStore Store, string Region)
+{
+    /// <summary>
+    /// An empty object in the own store of each region that uses a shared store. Billing would otherwise omit the
+    /// shared originals if its settings lacked that store.
+    /// </summary>
+    public static ObjectKey Marker { get; } = ObjectKey.Parse("original-store-shared");
+}

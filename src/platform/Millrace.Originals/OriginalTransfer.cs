@@ -1,0 +1,95 @@
+using Millrace.Core.Objects;
+
+namespace Millrace.Originals;
+
+/// <summary>
+/// Moves originals and their trash from a store that no server reads to the store that is in use. A file is deleted
+/// only after its copy has been read back, so a transfer can be interrupted and repeated. Methods throw
+/// <see cref="ObjectStoreException"/> if a store is unavailable or full. Thread-safe.
+/// </summary>
+public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary target)
+{
+    private static readonly WriteConditions IfAbsent = new() { IfNoneMatch = [WriteConditions.Any] };
+
+    /// <summary>Moves one original. Returns the reason why it remains in the source, or null.</summary>
+    public Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
+        MoveAsync(
+            tenant, original, content => CopyAsync(tenant, original, content, cancellationToken),
+            () => source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken),
+            cancellationToken);
+
+    /// <summary>Moves one entry of the trash. Returns the reason why it remains in the source, or null.</summary>
+    public Task<string?> MoveAsync(string tenant, TrashedOriginal entry, CancellationToken cancellationToken) =>
+        MoveAsync(
+            tenant, entry.Original,
+            async content =>
+            {
+                await target.Trash.ImportAsync(tenant, entry, content);
+                var page = await target.Trash.ListAsync(tenant, new() { Id = entry.Id }, cancellationToken);
+                return page.Entries is [var copy] ? copy.Original : null;
+            },
+            () => source.Trash.RemoveAsync(tenant, [entry.Id], null), cancellationToken);
+
+    /// <summary>
+    /// Copies the bound of the trash, its eviction records, and its period unless the tenant has changed that in the
+    /// target. Call this before the files move.
+    /// </summary>
+    public async Task PrepareTrashAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var from = await source.Trash.ListAsync(tenant, new(Limit: 0), cancellationToken);
+        var to = await target.Trash.ListAsync(tenant, new(Limit: 0), cancellationToken);
+        if (to.Keep == OriginalTrash.KeepDefault && from.Keep != to.Keep)
+            await target.Trash.SetKeepAsync(tenant, from.Keep);
+        var peak = await source.Trash.ReadPeakAsync(tenant, cancellationToken);
+        await target.Trash.ImportPeakAsync(tenant, peak, cancellationToken);
+        var query = new TrashQuery { IncludesEvicted = true };
+        do
+        {
+            var page = await source.Trash.ListAsync(tenant, query, cancellationToken);
+            var records = page.Entries.Where(entry => entry.IsEvicted).ToList();
+            if (records.Count > 0) await target.Trash.ImportEvictedAsync(tenant, records);
+            query = query with { After = page.Next };
+        }
+        while (query.After is not null);
+    }
+
+    private async Task<StoredOriginal?> CopyAsync(
+        string tenant, StoredOriginal original, byte[] content, CancellationToken cancellationToken)
+    {
+        var upload = OriginalUpload.From(original, original.Path, content);
+        var copy = (await target.PutAsync(tenant, upload, IfAbsent, cancellationToken)).After;
+        if (original.FocalPoint is null || copy?.FocalPoint is not null) return copy;
+
+        // The tenant has uploaded to this path since the bucket came into use. The same file gets its focal point back.
+        var ifSame = new WriteConditions { IfMatch = [original.ETag] };
+        return (await target.SetFocalPointAsync(tenant, original.Path, original.FocalPoint, ifSame, cancellationToken))
+            .After;
+    }
+
+    private async Task<string?> MoveAsync(
+        string tenant, StoredOriginal original, Func<byte[], Task<StoredOriginal?>> store, Func<Task> delete,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            var copy = await store(await source.ReadAsync(tenant, original, cancellationToken));
+            if (copy is null) return "The copy has already left the bucket's trash. Run the command again.";
+            if (copy.Sha256 != original.Sha256)
+                return "The bucket has another file at this path. Rename or delete it, and run the command again.";
+
+            // A copy has its own version, unless another tool has copied the whole index.
+            if (copy.Version == original.Version
+                && await StoreIdentity.AreSameAsync(target.Store, source.Store, cancellationToken))
+            {
+                return "The source and the target are the same store, so there is nothing to move.";
+            }
+            await target.ReadAsync(tenant, copy, cancellationToken);
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
+        {
+            return exception.Message;
+        }
+        await delete();
+        return null;
+    }
+}

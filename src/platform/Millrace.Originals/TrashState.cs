@@ -1,0 +1,66 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+
+namespace Millrace.Originals;
+
+/// <summary>A tenant's trash after a commit. It is stored beside the nodes. The property names are stored.</summary>
+/// <param name="Name">The last segment of the object's key, or an empty string if the state is not stored.</param>
+/// <param name="Root">A tree of <see cref="TrashedOriginal.ToItem"/>, oldest first.</param>
+internal sealed record TrashState(string Name, TimeSpan Keep, long Count, long Bytes, IndexNode Root)
+{
+    /// <summary>The trash of a tenant that stored its first original with release 0.4 or earlier.</summary>
+    public static TrashState None { get; } = new("", TimeSpan.FromHours(1), 0, 0, IndexNode.Empty);
+
+    /// <summary>The trash of a tenant that has never stored an original.</summary>
+    public static TrashState New { get; } = None with { Keep = OriginalTrash.KeepDefault };
+
+    /// <summary>The entries that were evicted before their time, or null. Release 0.5 drops this property.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EvictionRecords? Evicted { get; init; }
+
+    /// <summary>The bound that came with the entries of another store, or null. Release 0.5 drops it too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImportedPeak? ImportedPeak { get; init; }
+
+    /// <summary>The time at which the oldest entry or eviction record expires, or null if there is none.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? DueAt =>
+        new[] { Root, Evicted?.Root ?? IndexNode.Empty }.Min(TrashedOriginal.GetFirstTime) + Keep;
+
+    public long EstimateBytes() => Root.EstimateBytes() + (Evicted?.Root.EstimateBytes() ?? 0);
+
+    public ObjectKey GetMarker(string tenant) => new TrashMarker(tenant, Name, DueAt).Key;
+}
+
+/// <summary>The entries whose files have been evicted, until they expire. The property names are stored.</summary>
+/// <param name="Root">A tree like <see cref="TrashState.Root"/>.</param>
+/// <param name="LastDropped">The highest ID whose record was dropped because there were too many, or null.</param>
+internal sealed record EvictionRecords(long Count, IndexNode Root, string? LastDropped)
+{
+    public static EvictionRecords None { get; } = new(0, IndexNode.Empty, null);
+}
+
+/// <summary>A peak of stored bytes that counts for the trash but is not billed. The names are stored.</summary>
+/// <param name="At">The time of the import, from which the peak counts for one period.</param>
+internal sealed record ImportedPeak(long Bytes, DateTimeOffset At);
+
+/// <summary>
+/// The key of an empty object that leads to a <see cref="TrashState"/>. One listing tells the sweep which trashes have
+/// expired entries, and a writer finds the state again after release 0.4 has dropped it from the commit.
+/// </summary>
+internal sealed record TrashMarker(string Tenant, string Name, DateTimeOffset? DueAt)
+{
+    public ObjectKey Key => ObjectKey.Parse(string.Create(
+        CultureInfo.InvariantCulture,
+        $"{OriginalKeys.GetTrashPrefix(Tenant)}{Name}~{DueAt?.ToUnixTimeMilliseconds() ?? 0}"));
+
+    /// <summary>Parses a <see cref="Key"/>. Returns null for any other key.</summary>
+    public static TrashMarker? Parse(ObjectKey key) =>
+        key.ToString().Split('/') is [_, var tenant, var last] && last.Split('~') is [{ Length: > 0 } name, var time]
+        && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var due)
+        && due <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? new(tenant, name, due == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(due))
+            : null;
+}
