@@ -1,5 +1,5 @@
 using Millrace.Core.Identity;
-using Millrace.Core.Plans;
+using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 using Millrace.Primitives;
 

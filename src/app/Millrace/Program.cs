@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Millrace;
-using Millrace.Core.Http;
+using Millrace.Connections;
 using Millrace.Help;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;

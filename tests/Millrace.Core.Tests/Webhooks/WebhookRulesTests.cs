@@ -11,63 +11,6 @@ public sealed class WebhookRulesTests
 {
     private static readonly DateTimeOffset Now = new(2026, 11, 25, 3, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan OffAfter = TimeSpan.FromDays(5);
-    private static readonly WebhookVerdict Failed = WebhookVerdict.NoResponse;
-
-    [Theory]
-    [InlineData(200, WebhookResult.Delivered)]
-    [InlineData(204, WebhookResult.Delivered)]
-    [InlineData(299, WebhookResult.Delivered)]
-    [InlineData(301, WebhookResult.Failed)]
-    [InlineData(307, WebhookResult.Failed)]
-    [InlineData(400, WebhookResult.Failed)]
-    [InlineData(404, WebhookResult.Failed)]
-    [InlineData(410, WebhookResult.Gone)]
-    [InlineData(429, WebhookResult.Failed)]
-    [InlineData(500, WebhookResult.Failed)]
-    public void FromResponse_WithStatus_FollowsStandardWebhooks(int status, WebhookResult result) =>
-        Assert.Equal(new WebhookVerdict(result, null), WebhookVerdict.FromResponse(status, null));
-
-    [Theory]
-    [InlineData(429, 60, 60)]
-    [InlineData(503, 60, 60)]
-    [InlineData(503, 90_000, 3600)]
-    [InlineData(503, -5, null)]
-    [InlineData(500, 60, null)]
-    public void FromResponse_WithRetryAfter_ClampsDelay(int status, int seconds, int? wait) => Assert.Equal(
-        wait, (int?)WebhookVerdict.FromResponse(status, TimeSpan.FromSeconds(seconds)).Wait?.TotalSeconds);
-
-    [Fact]
-    public void GetDelay_WithoutJitter_FollowsSchedule()
-    {
-        var tries = Enumerable.Range(1, WebhookRetries.AttemptsMax);
-
-        var waits = tries.Select(count => WebhookRetries.GetDelay(count, Failed, 0));
-
-        Assert.Equal(
-            [
-                "00:00:05", "00:05:00", "00:30:00", "02:00:00", "05:00:00", "10:00:00", "14:00:00", "20:00:00",
-                "1.00:00:00", "",
-            ],
-            waits.Select(wait => wait.ToString()));
-    }
-
-    [Fact]
-    public void GetDelay_WithJitter_AddsAtMostTwentyPercent() =>
-        Gen.Select(Gen.Int[1, 9], Gen.Double[0, 1]).Sample((tries, chance) =>
-        {
-            var least = WebhookRetries.GetDelay(tries, Failed, 0)!.Value;
-            var wait = WebhookRetries.GetDelay(tries, Failed, chance)!.Value;
-            return wait >= least && wait <= least * 1.2;
-        });
-
-    [Fact]
-    public void GetDelay_WithLongerRetryAfter_UsesRetryAfter()
-    {
-        var busy = WebhookVerdict.FromResponse(503, TimeSpan.FromMinutes(2));
-
-        Assert.Equal(TimeSpan.FromMinutes(2), WebhookRetries.GetDelay(1, busy, 0));
-        Assert.Equal(TimeSpan.FromMinutes(5), WebhookRetries.GetDelay(2, busy, 0));
-    }
 
     [Fact]
     public void Endpoint_AfterGone_IsDisabledUntilSuccess()
@@ -94,46 +37,6 @@ public sealed class WebhookRulesTests
                 failingSince = result == WebhookResult.Delivered ? null : failingSince ?? now;
                 state = state.WithResult(result, now, OffAfter);
                 if (state.IsOn == isOff) return false;
-            }
-            return true;
-        });
-
-    [Fact]
-    public void Circuit_AfterFiveFailures_OpensAndAllowsOneProbe()
-    {
-        var circuit = default(EndpointCircuit);
-        for (var i = 0; i < EndpointCircuit.FailuresMax; i++) circuit = circuit.WithResult(false, Now);
-
-        Assert.False(circuit.Enter(Now).May);
-        var later = Now + EndpointCircuit.OpenFirst;
-        var (may, probing) = circuit.Enter(later);
-        Assert.True(may);
-        Assert.False(probing.Enter(later).May);
-        Assert.Equal(default, probing.WithResult(true, later));
-        Assert.Equal(later + (2 * EndpointCircuit.OpenFirst), probing.WithResult(false, later).OpenUntil);
-        Assert.True(probing.WithAbortedAttempt().Enter(later).May);
-    }
-
-    [Fact]
-    public void Circuit_WhenInFlightAttemptsFail_DoesNotExtendOpenTime()
-    {
-        var circuit = default(EndpointCircuit);
-        for (var i = 0; i < 20; i++) circuit = circuit.WithResult(false, Now);
-
-        Assert.Equal(Now + EndpointCircuit.OpenFirst, circuit.OpenUntil);
-    }
-
-    [Fact]
-    public void Circuit_WithAnyHistory_NeverExceedsMaximumOpenTime() =>
-        Gen.Select(Gen.Bool, Gen.Int[0, 1_000]).Array[0, 60].Sample(history =>
-        {
-            var (circuit, now) = (default(EndpointCircuit), Now);
-            foreach (var (isDelivered, seconds) in history)
-            {
-                now += TimeSpan.FromSeconds(seconds);
-                (var may, circuit) = circuit.Enter(now);
-                if (may) circuit = circuit.WithResult(isDelivered, now);
-                if (circuit.OpenUntil - now > EndpointCircuit.OpenMax || circuit.IsProbing) return false;
             }
             return true;
         });

@@ -4,6 +4,7 @@ using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using Millrace.Core.Plans;
 using Millrace.Core.Reports;
+using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests.Reports;

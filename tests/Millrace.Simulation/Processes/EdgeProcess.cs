@@ -1,11 +1,11 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
-using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 using Millrace.Simulation.Bugs;

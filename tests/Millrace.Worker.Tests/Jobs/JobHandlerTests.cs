@@ -1,7 +1,6 @@
 using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
-using Millrace.Core.Usage;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Worker.Jobs;

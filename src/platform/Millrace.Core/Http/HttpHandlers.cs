@@ -18,7 +18,7 @@ public static class HttpHandlers
         new ConnectionErrorHandler(Create(usesProxy: false, configure), unpooled: null);
 
     /// <summary>
-    /// Creates a handler for any other server. It uses the <see cref="EnvironmentProxy"/>, and repeats a GET or HEAD
+    /// Creates a handler for any other server. It uses the process's default proxy, and repeats a GET or HEAD
     /// request once if the connection is reset.
     /// </summary>
     public static HttpMessageHandler CreateExternal(Action<SocketsHttpHandler>? configure = null) =>

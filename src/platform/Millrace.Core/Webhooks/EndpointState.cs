@@ -1,5 +1,18 @@
 namespace Millrace.Core.Webhooks;
 
+/// <summary>The result of a delivery attempt.</summary>
+public enum WebhookResult
+{
+    /// <summary>The receiver accepted the message.</summary>
+    Delivered,
+
+    /// <summary>The receiver returned 410 Gone and accepts no further messages.</summary>
+    Gone,
+
+    /// <summary>The attempt failed and can be retried.</summary>
+    Failed,
+}
+
 /// <summary>
 /// Immutable, persisted health state of a webhook endpoint. The state is stored in full and is not derived from the
 /// delivery log.

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
+using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Dispatch;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Poison;
+using Millrace.Edge.Dispatch.State;
 
 namespace Millrace.Edge.Dispatch;
 

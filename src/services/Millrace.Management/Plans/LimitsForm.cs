@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 using Millrace.Management.Responses;
+using Millrace.Management.Store;
 
 namespace Millrace.Management.Plans;
 

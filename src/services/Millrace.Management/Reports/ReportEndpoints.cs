@@ -1,13 +1,13 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Millrace.Core.Identity;
-using Millrace.Core.Plans;
 using Millrace.Core.Reports;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
 using Millrace.Management.Plans;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
+using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Reports;

@@ -5,6 +5,7 @@ using Millrace.Management.Operators;
 using Millrace.Management.Plans;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
+using Millrace.Management.Store;
 
 namespace Millrace.Management.Tenants;
 

@@ -1,5 +1,5 @@
 using Millrace.Core.Identity;
-using Millrace.Core.Plans;
+using Millrace.Management.Store;
 
 namespace Millrace.Management.Tenants;
 

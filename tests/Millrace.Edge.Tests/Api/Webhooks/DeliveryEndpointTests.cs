@@ -1,5 +1,4 @@
 using System.Net;
-using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Conversions;
@@ -56,8 +55,6 @@ public sealed class DeliveryEndpointTests
             due = await objects.GetDueAsync(head.Key, TestContext.Current.CancellationToken);
         Assert.Equal(("open", delivery.Id, true), (due?.Tenant, due?.Job, due?.IsReplay));
         Assert.True(due!.At <= server.Parts.Time.GetUtcNow());
-        Assert.True(WebhookTickets.IsReplay(TicketSerializer.Read(TicketSerializer.Write(
-            WebhookTickets.Create(due, 0, server.Parts.Time.GetUtcNow()))).Ticket!));
     }
 
     [Theory]

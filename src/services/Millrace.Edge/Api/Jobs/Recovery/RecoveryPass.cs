@@ -2,6 +2,7 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
+using Millrace.Edge.Api.Jobs.Cleanup;
 
 namespace Millrace.Edge.Api.Jobs.Recovery;
 

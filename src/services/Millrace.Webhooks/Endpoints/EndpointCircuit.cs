@@ -1,4 +1,4 @@
-namespace Millrace.Core.Webhooks;
+namespace Millrace.Webhooks.Endpoints;
 
 /// <summary>
 /// Immutable circuit breaker state of a webhook endpoint. Each sender keeps its own state in memory, so that an
@@ -7,7 +7,7 @@ namespace Millrace.Core.Webhooks;
 /// <param name="Failures">Number of consecutive failures.</param>
 /// <param name="OpenUntil">Time until which no messages are sent, or null if the circuit is closed.</param>
 /// <param name="IsProbing">Whether the single probe request that can close the circuit is in flight.</param>
-public readonly record struct EndpointCircuit(int Failures, DateTimeOffset? OpenUntil, bool IsProbing)
+internal readonly record struct EndpointCircuit(int Failures, DateTimeOffset? OpenUntil, bool IsProbing)
 {
     /// <summary>Number of consecutive failures that opens the circuit.</summary>
     public const int FailuresMax = 5;

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Millrace.Core.Poison;
+namespace Millrace.Edge.Dispatch.State;
 
 /// <summary>
 /// A bounded set of image hashes, stored in two generations. When the young generation is full, it replaces the old

@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Millrace.Core.Jobs;
 
-namespace Millrace.Core.Jobs;
+namespace Millrace.Edge.Api.Jobs;
 
 /// <summary>Hashes the content of a job request, so that identical requests can be recognized.</summary>
-public static class JobPayload
+internal static class JobPayload
 {
     /// <summary>Computes the SHA-256 hash of a job request, in lowercase hexadecimal.</summary>
     /// <param name="transforms">The transforms, in request order.</param>

@@ -1,7 +1,9 @@
 using CsCheck;
 using Millrace.Core.Jobs;
+using Millrace.Core.Tests.Jobs;
+using Millrace.Edge.Api.Jobs.Cleanup;
 
-namespace Millrace.Core.Tests.Jobs;
+namespace Millrace.Edge.Tests.Api.Jobs;
 
 public sealed class JobSweepPolicyTests
 {

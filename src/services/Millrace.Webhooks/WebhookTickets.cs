@@ -1,13 +1,14 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
+using Millrace.Core.Webhooks;
 
-namespace Millrace.Core.Webhooks;
+namespace Millrace.Webhooks;
 
 /// <summary>
 /// Creates tickets for scheduled delivery attempts. Tickets for first attempts are created by
 /// <see cref="JobTickets.CreateWebhook"/>.
 /// </summary>
-public static class WebhookTickets
+internal static class WebhookTickets
 {
     private const string Replay = "replay";
     private static readonly string NoHash = new('0', 64);

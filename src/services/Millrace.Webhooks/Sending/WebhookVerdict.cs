@@ -1,21 +1,10 @@
-namespace Millrace.Core.Webhooks;
+using Millrace.Core.Webhooks;
 
-/// <summary>The result of a delivery attempt.</summary>
-public enum WebhookResult
-{
-    /// <summary>The receiver accepted the message.</summary>
-    Delivered,
-
-    /// <summary>The receiver returned 410 Gone and accepts no further messages.</summary>
-    Gone,
-
-    /// <summary>The attempt failed and can be retried.</summary>
-    Failed,
-}
+namespace Millrace.Webhooks.Sending;
 
 /// <summary>The classification of a receiver's response.</summary>
 /// <param name="Wait">The retry delay that the receiver requested, or null if it requested none.</param>
-public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wait)
+internal readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wait)
 {
     /// <summary>
     /// Maximum retry delay that a receiver can request. Without a limit, a receiver could keep messages pending
@@ -44,7 +33,7 @@ public readonly record struct WebhookVerdict(WebhookResult Result, TimeSpan? Wai
 /// The retry schedule of the Standard Webhooks specification. Retries continue for more than three days, so a receiver
 /// that fails on Friday evening can be repaired on Monday without losing messages.
 /// </summary>
-public static class WebhookRetries
+internal static class WebhookRetries
 {
     private static readonly TimeSpan[] Delays =
     [

@@ -1,4 +1,6 @@
-namespace Millrace.Core.Jobs;
+using Millrace.Core.Jobs;
+
+namespace Millrace.Edge.Api.Jobs.Cleanup;
 
 /// <summary>The action that a cleanup sweep takes for a job.</summary>
 public enum SweepStep
@@ -26,10 +28,10 @@ public enum SweepStep
 /// The age at which a job without an outcome is failed and objects without a job record are deleted.
 /// </param>
 /// <param name="RecordKeep">How long a job's record is retained after the job has expired.</param>
-public sealed record SweepRules(TimeSpan OrphanAge, TimeSpan RecordKeep);
+internal sealed record SweepRules(TimeSpan OrphanAge, TimeSpan RecordKeep);
 
 /// <summary>Decides how a cleanup sweep handles the objects of a job.</summary>
-public static class JobSweepPolicy
+internal static class JobSweepPolicy
 {
     /// <summary>
     /// Returns the timestamp in a version 7 UUID, or the Unix epoch if the timestamp is out of range.

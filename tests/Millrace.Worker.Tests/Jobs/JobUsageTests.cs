@@ -4,8 +4,9 @@ using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Worker.Jobs;
 
-namespace Millrace.Core.Tests.Usage;
+namespace Millrace.Worker.Tests.Jobs;
 
 public sealed class JobUsageTests
 {

@@ -1,15 +1,16 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
+using Millrace.Core.Usage;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
-namespace Millrace.Core.Usage;
+namespace Millrace.Worker.Jobs;
 
 /// <summary>
 /// Derives the usage record of a durable job from the job record and outcome only, so that every worker produces the
 /// same usage record for the same job.
 /// </summary>
-public static class JobUsage
+internal static class JobUsage
 {
     private const int SuccessStatus = 200;
     private const int NoResultsStatus = 422;

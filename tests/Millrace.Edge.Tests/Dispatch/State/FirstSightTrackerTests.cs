@@ -1,8 +1,8 @@
 using System.Globalization;
 using CsCheck;
-using Millrace.Core.Poison;
+using Millrace.Edge.Dispatch.State;
 
-namespace Millrace.Core.Tests.Poison;
+namespace Millrace.Edge.Tests.Dispatch.State;
 
 public sealed class FirstSightTrackerTests
 {

@@ -1,6 +1,7 @@
 using Millrace.Core.Identity;
+using Millrace.Identity.Following;
 
-namespace Millrace.Core.Tests.Identity;
+namespace Millrace.Identity.Tests.Following;
 
 public sealed class FreshnessRulesTests
 {

@@ -1,6 +1,7 @@
+using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 
-namespace Millrace.Core.Plans;
+namespace Millrace.Management.Store;
 
 /// <summary>A tenant's overrides of its plan's limits. A null property inherits the plan's value.</summary>
 public sealed record LimitOverrides

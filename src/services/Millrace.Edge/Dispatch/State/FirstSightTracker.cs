@@ -1,4 +1,4 @@
-namespace Millrace.Core.Poison;
+namespace Millrace.Edge.Dispatch.State;
 
 /// <summary>
 /// Limits concurrency for images that have not been seen before. Until an image has been converted once without a
@@ -8,7 +8,7 @@ namespace Millrace.Core.Poison;
 /// </summary>
 /// <param name="seenMax">Approximate number of images remembered as safe. The oldest are evicted first.</param>
 /// <param name="waitingMax">Maximum number of waiting requests, across all images.</param>
-public sealed class FirstSightTracker(int seenMax, int waitingMax)
+internal sealed class FirstSightTracker(int seenMax, int waitingMax)
 {
     private readonly SeenImageSet _seen = new(seenMax);
     private readonly Dictionary<string, LinkedList<Guid>> _waiting = new(StringComparer.Ordinal);

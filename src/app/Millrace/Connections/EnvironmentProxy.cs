@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Millrace.Imaging.Dialects;
 
-namespace Millrace.Core.Http;
+namespace Millrace.Connections;
 
 /// <summary>The proxy that <c>HTTP_PROXY</c> and similar variables name, except for requests to this machine.</summary>
-public sealed class EnvironmentProxy(IWebProxy configured) : IWebProxy
+internal sealed class EnvironmentProxy(IWebProxy configured) : IWebProxy
 {
     private static readonly Lazy<IPAddress[]> OwnAddresses =
         new(() => [IPAddress.Any, IPAddress.IPv6Any, .. ListOwn()]);
