@@ -38,10 +38,10 @@ internal readonly record struct DispatchState
     public int Strikes { get; private init; }
 
     /// <summary>Whether a hedge or a repeat has been sent.</summary>
-    public bool IsHedged { get; private init; }
+    public bool IsHedged => Hedging != HedgePhase.Unused;
 
     /// <summary>Whether the client has received a response or disconnected.</summary>
-    public bool HasEnded { get; private init; }
+    public bool HasEnded => Phase != DispatchPhase.Open;
 
     /// <summary>The number of strikes being written to the ledger. No worker can fetch the image meanwhile.</summary>
     public int PendingStrikes { get; private init; }
@@ -58,15 +58,21 @@ internal readonly record struct DispatchState
     public bool IsUnclaimed => First is null;
 
     /// <summary>Whether workers no longer need to reach the conversion.</summary>
-    public bool IsOver => IsForgotten || (HasEnded && IsUnclaimed && PendingStrikes == 0);
+    public bool IsOver => Phase == DispatchPhase.Forgotten || (HasEnded && IsUnclaimed && PendingStrikes == 0);
 
     /// <summary>Whether the image is safe to decode, or null while a worker may still show that.</summary>
-    public FirstSightOutcome? Sight => HasOutcome || IsOver ? Evidence : null;
+    public FirstSightOutcome? Sight => Phase == DispatchPhase.Delivered || IsOver ? Evidence : null;
 
     /// <summary>When <see cref="Tick"/> is due, or <see cref="TimeSpan.MaxValue"/>. Early ticks are harmless.</summary>
     public TimeSpan NextTick => IsOver ? Never
         : HasEnded ? ForgetAt
         : Min(Deadline, IsIdle ? Min(CheckAt, WaitEndsAt) : HedgeAt);
+
+    private DispatchPhase Phase { get; init; }
+
+    private TicketPhase Ticket { get; init; }
+
+    private HedgePhase Hedging { get; init; }
 
     private TimeSpan Deadline { get; }
 
@@ -84,29 +90,17 @@ internal readonly record struct DispatchState
     // The worker whose result was invalid. It would probably fail again, so its fetches are deferred.
     private (Guid Worker, TimeSpan Until) Deferred { get; init; }
 
-    // Whether the queue has stored the latest ticket.
-    private bool IsStored { get; init; }
-
-    // Whether the hedge ticket only replaces a delayed ticket, and so grants no second claim.
-    private bool IsRepeated { get; init; }
-
-    // Whether a worker has dropped a ticket as a duplicate. That ticket may have been the last one: the queue
-    // redelivers the ticket of a worker that loses its connection, and that worker can then no longer requeue it.
-    private bool HasDroppedTicket { get; init; }
-
     private bool IsWaitExtended { get; init; }
-
-    private bool IsForgotten { get; init; }
-
-    private bool HasOutcome { get; init; }
 
     private FirstSightOutcome Evidence { get; init; }
 
     private int Claims { get; init; }
 
+    private bool IsStored => Ticket != TicketPhase.Sending;
+
     private bool IsIdle => !HasEnded && IsUnclaimed && PendingStrikes == 0;
 
-    private bool MayClaimTwice => !IsRepeated && First is { IsHedge: false } && Second is null;
+    private bool MayClaimTwice => Hedging != HedgePhase.Repeated && First is { IsHedge: false } && Second is null;
 
     /// <summary>Returns the time until the deadline, at least zero.</summary>
     public TimeSpan GetRemaining(TimeSpan now) => Max(Deadline - now, TimeSpan.Zero);
@@ -124,8 +118,11 @@ internal readonly record struct DispatchState
     public DispatchStep Begin(int strikes) => (this with { Strikes = strikes }).Enqueue(1, TicketCause.First);
 
     /// <summary>Records that the queue has stored a ticket.</summary>
-    public DispatchStep Stored(TicketCopy copy, TimeSpan now) =>
-        new((this with { IsStored = IsStored || IsLatest(copy) }).RestartWait(now));
+    public DispatchStep Stored(TicketCopy copy, TimeSpan now)
+    {
+        var stored = IsLatest(copy) ? Reach(TicketPhase.Stored) : this;
+        return new(stored.RestartWait(now));
+    }
 
     /// <summary>Handles a ticket that was rejected because the queue is full.</summary>
     public DispatchStep Rejected(TicketCopy copy) =>
@@ -163,7 +160,8 @@ internal readonly record struct DispatchState
         if (FindClaim(worker) is not { } claim || (number ?? claim.Number) != claim.Number)
             return new(RestartWait(now));
         var released = Without(worker).RestartWait(now);
-        return HasDroppedTicket && released.IsIdle ? released.Enqueue(Attempt, TicketCause.NoOutcome) : new(released);
+        var mayBeLost = Ticket == TicketPhase.Dropped && released.IsIdle;
+        return mayBeLost ? released.Enqueue(Attempt, TicketCause.NoOutcome) : new(released);
     }
 
     /// <summary>
@@ -171,7 +169,7 @@ internal readonly record struct DispatchState
     /// the client is still waiting.
     /// </summary>
     public DispatchStep Delivered(Guid worker, ConversionOutcome outcome) =>
-        new(Without(worker) with { HasEnded = true, HasOutcome = true, Evidence = Judge(outcome) })
+        new(Without(worker).Reach(DispatchPhase.Delivered) with { Evidence = Judge(outcome) })
         {
             IsTaken = !HasEnded,
             Claim = FindClaim(worker),
@@ -215,12 +213,12 @@ internal readonly record struct DispatchState
 
     /// <summary>Records that the client no longer waits, and limits how long the remaining claims are kept.</summary>
     public DispatchStep Closed(TimeSpan now) =>
-        new(this with { HasEnded = true, ForgetAt = now + _timeouts.AftermathMax }) { IsTaken = !HasEnded };
+        new(Reach(DispatchPhase.Ended) with { ForgetAt = now + _timeouts.AftermathMax }) { IsTaken = !HasEnded };
 
     /// <summary>Handles the timeouts that have expired.</summary>
     public DispatchStep Tick(TimeSpan now, DispatchConditions region)
     {
-        if (HasEnded) return new(this with { IsForgotten = now >= ForgetAt });
+        if (HasEnded) return new(now >= ForgetAt ? Reach(DispatchPhase.Forgotten) : this);
         if (now >= Deadline)
             return End(IsIdle && !IsStored ? ConversionFailure.QueueUnavailable : ConversionFailure.QueueDeadline);
         if (!IsIdle) return now >= HedgeAt ? (this with { HedgeAt = Never }).Hedge(region) : new(this);
@@ -229,11 +227,13 @@ internal readonly record struct DispatchState
     }
 
     private DispatchStep Hedge(DispatchConditions region) =>
-        region.MayHedge && !IsHedged && !IsUnclaimed && PendingStrikes == 0 ? Duplicate(TicketCause.Slow) : new(this);
+        region.MayHedge && !IsHedged && !IsUnclaimed && PendingStrikes == 0
+            ? Duplicate(HedgePhase.Hedged, TicketCause.Slow)
+            : new(this);
 
     // An image with strikes is expected to be late, because its worker waits for a quarantine kernel before the fetch.
     private DispatchStep Repeat(DispatchConditions region) => region.MayRepeat && IsStored && !IsHedged && Strikes == 0
-        ? (this with { IsRepeated = true }).Duplicate(TicketCause.Overtaken)
+        ? Duplicate(HedgePhase.Repeated, TicketCause.Overtaken)
         : new(this);
 
     private DispatchStep ExtendWait(TimeSpan now, DispatchConditions region)
@@ -264,22 +264,22 @@ internal readonly record struct DispatchState
 
     private bool IsLatest(TicketCopy copy) => !copy.IsHedge && copy.Attempt == Attempt;
 
-    private DispatchStep End(ConversionFailure failure) => new(this with { HasEnded = true }) { End = failure };
+    private DispatchStep End(ConversionFailure failure) => new(Reach(DispatchPhase.Ended)) { End = failure };
 
     private DispatchStep Retry(TicketCause cause) => !IsIdle ? new(this)
         : Attempt >= AttemptsMax ? End(ConversionFailure.WorkerLost)
         : Enqueue(Attempt + 1, cause);
 
     private DispatchStep Enqueue(int attempt, TicketCause cause) =>
-        new(this with { Attempt = attempt, IsStored = false, HasDroppedTicket = false, WaitEndsAt = Never })
+        new(this with { Attempt = attempt, Ticket = TicketPhase.Sending, WaitEndsAt = Never })
         {
             Enqueue = new(attempt, Strikes, cause),
         };
 
-    private DispatchStep Duplicate(TicketCause cause) =>
-        new(this with { IsHedged = true }) { Enqueue = new(Attempt, Strikes, cause) };
+    private DispatchStep Duplicate(HedgePhase phase, TicketCause cause) =>
+        new(this with { Hedging = phase }) { Enqueue = new(Attempt, Strikes, cause) };
 
-    private DispatchStep Taken() => new(this with { HasDroppedTicket = true }) { Answer = ClaimStatus.Taken };
+    private DispatchStep Taken() => new(Reach(TicketPhase.Dropped)) { Answer = ClaimStatus.Taken };
 
     // A worker that already holds a claim has no use for the other ticket. If it fetches the same ticket again, either
     // the earlier response was lost, or it drops the copy of a ticket that it is already converting.
@@ -287,16 +287,21 @@ internal readonly record struct DispatchState
     {
         if (isHedge != own.IsHedge) return Taken();
         var renewed = own with { Number = Claims + 1 };
-        return (With(renewed) with { HasDroppedTicket = HasDroppedTicket || own.Started is not null }).Grant(renewed);
+        var state = own.Started is null ? this : Reach(TicketPhase.Dropped);
+        return state.With(renewed).Grant(renewed);
     }
 
     // A ticket that was fetched must have been stored, even if the queue has not confirmed it yet.
     private DispatchStep Grant(Claim claim) =>
-        new(this with { Claims = claim.Number, IsStored = true, Readers = Readers + 1 })
+        new(Reach(TicketPhase.Stored) with { Claims = claim.Number, Readers = Readers + 1 })
         {
             Answer = ClaimStatus.Granted,
             Claim = claim,
         };
+
+    private DispatchState Reach(DispatchPhase phase) => phase > Phase ? this with { Phase = phase } : this;
+
+    private DispatchState Reach(TicketPhase phase) => phase > Ticket ? this with { Ticket = phase } : this;
 
     private Claim? FindClaim(Guid worker) =>
         First?.Worker == worker ? First : Second?.Worker == worker ? Second : null;
