@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls;
@@ -14,7 +15,7 @@ public sealed record SizeBound(RequestedSize Size)
     private const int Tolerance = 2;
 
     /// <summary>Returns whether only a kernel can find the size of the result.</summary>
-    public static bool NeedsKernel(Transform transform) => transform is not { Trim: null, Pages: 1, FaceCrop: 0 };
+    public static bool NeedsKernel(Transform transform) => !ConversionSteps.AllHave(StepTraits.KnowsSize, transform);
 
     /// <summary>Makes the kernel scale down a result that cannot be checked in advance.</summary>
     internal Transform Apply(Transform transform, ImageHeader source) => NeedsKernel(transform)

@@ -36,6 +36,12 @@ public sealed class ConversionStepsTests
         Assert.Equal(expected, ConversionSteps.AllHave(StepTraits.SubsamplesEarly, transform, plan));
     }
 
+    [Fact]
+    public void KnowsSize_IsMissingOnlyIfTheSizeDependsOnTheContent() =>
+        Assert.All(TransformExamples.All, example => Assert.Equal(
+            example.Transform is { Trim: null, Pages: 1, FaceCrop: 0 },
+            ConversionSteps.AllHave(StepTraits.KnowsSize, example.Transform)));
+
     [Theory]
     [InlineData("width=50&blur=2", 0)]
     [InlineData("max-bytes=5000&format=jpeg&or-format=webp", 1)]

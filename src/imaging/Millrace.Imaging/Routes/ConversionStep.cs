@@ -59,6 +59,12 @@ public enum StepTraits
 
     /// <summary>The source file can replace a result of the same dimensions.</summary>
     KeepsSource = 64,
+
+    /// <summary>
+    /// The step keeps the size, or <see cref="Geometry.GetResultSize"/> accounts for it. A limit on the size can then
+    /// be checked before the image is decoded.
+    /// </summary>
+    KnowsSize = 128,
 }
 
 /// <summary>The copies of the result that a conversion holds in memory, in addition to the encoder's.</summary>

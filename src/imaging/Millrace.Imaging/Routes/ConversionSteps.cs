@@ -11,44 +11,51 @@ namespace Millrace.Imaging.Routes;
 public static class ConversionSteps
 {
     // A step that paints on the scaled image.
-    private const StepTraits Painting = ScalesPlanes | KeepsGainMap | SharesDecode;
+    private const StepTraits Painting = ScalesPlanes | KeepsGainMap | SharesDecode | KnowsSize;
 
-    // A step that selects, moves or stores pixels.
-    private const StepTraits Copying = Painting | SubsamplesEarly | KeepsPalette | KeepsDepth;
+    // A step that selects, moves or stores pixels. Its row must say whether the size of the result is known.
+    private const StepTraits Copying = (Painting & ~KnowsSize) | SubsamplesEarly | KeepsPalette | KeepsDepth;
 
     // A step that leaves the image as it is, unless the dimensions or the number of frames change.
-    private const StepTraits Neutral = Copying | KeepsSource;
+    private const StepTraits Neutral = Copying | KnowsSize | KeepsSource;
 
     private static readonly ConversionStep[] Table =
     [
         // Decoding and scaling
         new("accept damage", t => t.KeepsDamaged, Neutral),
         new("select frames", t => t.FramesMax is not null || t.Still != VideoStill.Default, Neutral),
-        new("select pages", t => t is not { Page: 0, Pages: 1, Thumbnail: false }, Copying & ~ScalesPlanes)
+        new("select a page", t => t is not { Page: 0, Thumbnail: false }, (Copying | KnowsSize) & ~ScalesPlanes)
         {
             Reason = RouteReason.Animation,
         },
+        new("join pages", t => t.Pages != 1, Copying & ~ScalesPlanes) { Reason = RouteReason.Animation },
         new("ignore the orientation", t => !t.AutoOrient, Neutral & ~ScalesPlanes),
         new("trim", t => t is not { Trim: null, TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true }
             || t is not { TrimMargin: 0, TrimDenoise: false }, SubsamplesEarly | KeepsPalette | KeepsGainMap),
         new("find the subject", t => t is { Crop.X: null } && (t.CropGravity ?? t.Gravity).IsDetected,
-            Copying & ~ScalesPlanes),
-        new("crop", t => t is not { Crop: null, CropRatio: null, CropGravity: null }, Copying & ~SharesDecode),
-        new("crop to the faces", t => t is not { FaceCrop: 0, FacePosition: null }, Copying & ~SharesDecode),
-        new("rotate and flip", t => t is not { Rotate: 0, Flip: Flip.None }, Copying),
-        new("zoom", t => t is not { Zoom: null, FaceZoom: 0 }, Copying),
-        new("select a filter", t => t.Interpolation != Interpolation.Lanczos3, Copying & ~ScalesPlanes),
+            (Copying | KnowsSize) & ~ScalesPlanes),
+        new("crop", t => t is not { Crop: null, CropRatio: null, CropGravity: null },
+            (Copying | KnowsSize) & ~SharesDecode),
+        new("crop to the faces", t => t.FaceCrop != 0, Copying & ~SharesDecode),
+        new("position the faces", t => t.FacePosition is not null, (Copying | KnowsSize) & ~SharesDecode),
+        new("rotate and flip", t => t is not { Rotate: 0, Flip: Flip.None }, Copying | KnowsSize),
+        new("zoom", t => t is not { Zoom: null, FaceZoom: 0 }, Copying | KnowsSize),
+        new("select a filter", t => t.Interpolation != Interpolation.Lanczos3, (Copying | KnowsSize) & ~ScalesPlanes),
         new("scale", t => t is not { Width: null, Height: null, Fit: Fit.Inside, Density: 1, Enlarge: false }
             or not { MinWidth: null, MinHeight: null, SideLimit: null }, Neutral),
-        new("tilt", t => t.Tilt != 0, SubsamplesEarly | SharesDecode) { Buffers = StepBuffers.Canvas },
+        new("tilt", t => t.Tilt != 0, SubsamplesEarly | SharesDecode | KnowsSize) { Buffers = StepBuffers.Canvas },
         new("crop to the target size", t => t.Gravity != Gravity.Center || t.Centering != Centering.Exact, Neutral),
-        new("keep the profile", t => t.Color == ColorPolicy.Keep, Copying & ~(ScalesPlanes | SubsamplesEarly))
+        new("keep the profile", t => t.Color == ColorPolicy.Keep,
+            (Copying | KnowsSize) & ~(ScalesPlanes | SubsamplesEarly))
         {
             Apply = x => x.ConvertRequestedColors(),
             Reason = RouteReason.Metadata,
         },
-        new("keep the depth", t => t.KeepsDepth, Copying & ~ScalesPlanes) { Reason = RouteReason.Metadata },
-        new("keep HDR", t => t.KeepsHdr, Copying) { Buffers = StepBuffers.GainMap },
+        new("keep the depth", t => t.KeepsDepth, (Copying | KnowsSize) & ~ScalesPlanes)
+        {
+            Reason = RouteReason.Metadata,
+        },
+        new("keep HDR", t => t.KeepsHdr, Copying | KnowsSize) { Buffers = StepBuffers.GainMap },
 
         // Filters
         new("grayscale", t => t.Grayscale, Painting & ~KeepsGainMap) { Apply = x => x.ConvertToGray() },
@@ -90,15 +97,16 @@ public static class ConversionSteps
 
         // Encoding
         new("keep the notices", t => t.Metadata == MetadataPolicy.Copyright, Neutral),
-        new("keep all metadata", t => t.Metadata == MetadataPolicy.Keep, Copying & ~ScalesPlanes)
+        new("keep all metadata", t => t.Metadata == MetadataPolicy.Keep, (Copying | KnowsSize) & ~ScalesPlanes)
         {
             Reason = RouteReason.Metadata,
         },
         new("reduce to a palette", t => t is { Colors: not null } or { Palette: PaletteUse.Always },
-            Copying & ~KeepsDepth),
+            (Copying | KnowsSize) & ~KeepsDepth),
         new("keep the palette", t => t.Palette == PaletteUse.Source, Neutral),
         new("set encoder options", t => t is not { Lossless: false, NearLossless: false, Jpeg: null, Dpi: null }
-            or not { Subsampling: Subsampling.Auto, Palette: PaletteUse.Auto or PaletteUse.Source }, Copying),
+            or not { Subsampling: Subsampling.Auto, Palette: PaletteUse.Auto or PaletteUse.Source },
+            Copying | KnowsSize),
         new("encode", t => t is not { Quality: null, Effort: null, Progressive: false }
             || t.Format != OutputFormat.Source, Neutral),
         new("limit the bytes", t => t.BytesMax is not null, Neutral) { Buffers = StepBuffers.Finished },

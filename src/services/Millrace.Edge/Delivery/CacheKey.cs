@@ -18,6 +18,8 @@ internal static class CacheKey
 
     public static UInt128 Compute(ImageRequest request)
     {
+        var isBoundApplied = request.Url.Bound is not null && SizeBound.NeedsKernel(request.Url.Transform);
+
         // These properties affect only the response headers, revalidation and error handling.
         var url = request.Url with
         {
@@ -28,7 +30,7 @@ internal static class CacheKey
             FallbackSource = null,
             ErrorRedirect = null,
             DependsOnSettings = false,
-            Bound = SizeBound.NeedsKernel(request.Url.Transform) ? request.Url.Bound : null,
+            Bound = isBoundApplied ? request.Url.Bound : null,
         };
         var info = request.Info is null ? null : request.Info with { Path = default, ExpiresAt = null };
         var (buffer, writer, hash) = ThreadScratch ??= Scratch.Create();
