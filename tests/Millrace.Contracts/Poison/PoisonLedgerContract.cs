@@ -39,6 +39,17 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Changed_AfterStrike_IsRaisedWithTheNewVerdict()
+    {
+        var ledger = await CreateAsync();
+        var changed = WaitForVerdictAsync(ledger, Image(1), PoisonVerdict.Suspect);
+
+        await StrikeAsync(ledger, Image(1));
+
+        Assert.True(await changed.Within());
+    }
+
+    [Fact]
     public async Task Strike_AgainstRequest_DoesNotAffectOtherTransforms()
     {
         var ledger = await CreateAsync();
@@ -206,6 +217,17 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
     /// <summary>Returns the ledger's verdict for an image, using an arbitrary transform.</summary>
     protected static PoisonVerdict GetVerdict(IPoisonLedger ledger, Fingerprint image, string tenant = "bystander") =>
         ledger.GetVerdict(image, Fingerprint.ForRequest(image.ContentHash, "build", "width=300"), tenant, Work);
+
+    /// <summary>Completes when a handler of <see cref="IPoisonLedger.Changed"/> sees a verdict.</summary>
+    protected static Task<bool> WaitForVerdictAsync(IPoisonLedger ledger, Fingerprint image, PoisonVerdict verdict)
+    {
+        var seen = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        ledger.Changed += () =>
+        {
+            if (GetVerdict(ledger, image) == verdict) seen.TrySetResult(true);
+        };
+        return seen.Task;
+    }
 
     /// <summary>Records a new strike for a kernel crash.</summary>
     protected Task<PoisonVerdict> StrikeAsync(IPoisonLedger ledger, Fingerprint fingerprint, string? tenant = null)

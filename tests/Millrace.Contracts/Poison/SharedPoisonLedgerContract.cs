@@ -14,9 +14,10 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
     {
         var one = await CreateAsync();
         var other = await JoinAsync(one);
+        var replicated = WaitForVerdictAsync(other, Image(1), PoisonVerdict.Suspect);
 
         await StrikeAsync(one, Image(1));
-        await Wait.UntilAsync(() => GetVerdict(other, Image(1)) == PoisonVerdict.Suspect, "the strike is replicated");
+        await replicated.Within();
 
         Assert.Equal(PoisonVerdict.Quarantined, await StrikeAsync(other, Image(1)));
         await Wait.UntilAsync(() => GetVerdict(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");

@@ -9,6 +9,8 @@ internal sealed class MemoryLedger : IPoisonLedger
     private volatile PoisonState _state = new(new PoisonRules());
     private int _deaths;
 
+    public event Action? Changed;
+
     /// <summary>
     /// While set, new events take effect locally but the write times out, as when RabbitMQ is unavailable.
     /// </summary>
@@ -26,6 +28,7 @@ internal sealed class MemoryLedger : IPoisonLedger
         if (Broken is not null) throw Broken;
         if (happened is PoisonEvent.Released released) ReleasedBy = released.OperatorName;
         lock (_lock) _state = _state.Apply(happened);
+        Changed?.Invoke();
         if (LagReason is not null) throw new TimeoutException(LagReason);
         return Task.FromResult(_state.GetVerdictForEvent(happened, Now));
     }
@@ -47,5 +50,6 @@ internal sealed class MemoryLedger : IPoisonLedger
                 Now.AddSeconds(-death));
             lock (_lock) _state = _state.Apply(new PoisonEvent.Struck(strike));
         }
+        Changed?.Invoke();
     }
 }

@@ -62,6 +62,8 @@ internal sealed class SimLedger : IPoisonLedger
         Notify();
     }
 
+    public event Action? Changed;
+
     public string? LagReason => _read < _log.Events.Count ? "The log has unread events." : null;
 
     public int CountStrikes(Fingerprint fingerprint) => GetHistory(fingerprint).Active.Count;
@@ -80,6 +82,7 @@ internal sealed class SimLedger : IPoisonLedger
         var prefix = _log.Events.Select(text => PoisonEventSerializer.Read(text).Event!)
             .TakeWhile(each => each.EventId != happened.EventId).Append(happened).ToList();
         _state = prefix.Aggregate(_state, (state, each) => state.Apply(each));
+        Changed?.Invoke();
         return prefix.Where(each => each.Subject == happened.Subject)
             .Aggregate(_empty, (state, each) => state.Apply(each))
             .GetVerdictForEvent(happened, _process.Time.GetUtcNow());
@@ -132,6 +135,7 @@ internal sealed class SimLedger : IPoisonLedger
         {
             var reading = PoisonEventSerializer.Read(_log.Events[_read++]);
             _state = _state.Apply(reading.Event!);
+            Changed?.Invoke();
         }
     }
 }

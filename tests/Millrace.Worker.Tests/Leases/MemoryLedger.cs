@@ -9,6 +9,8 @@ internal sealed class MemoryLedger : IPoisonLedger
     private readonly Lock _lock = new();
     private volatile PoisonState _state = new(new PoisonRules());
 
+    public event Action? Changed;
+
     public ConcurrentQueue<Strike> Strikes { get; } = [];
 
     /// <summary>The IDs of the strikes that were lifted.</summary>
@@ -35,6 +37,7 @@ internal sealed class MemoryLedger : IPoisonLedger
         if (WriteError is not null) throw WriteError;
         PoisonState state;
         lock (_lock) _state = state = _state.Apply(happened);
+        Changed?.Invoke();
         if (happened is PoisonEvent.Acquitted { StrikeId: var lifted })
         {
             Acquitted.Enqueue(lifted);

@@ -6,6 +6,12 @@ namespace Millrace.Core.Poison;
 /// </summary>
 public interface IPoisonLedger
 {
+    /// <summary>
+    /// Raised on any thread after the in-memory state has changed, but not when a strike or a hold expires. Handlers
+    /// must not block or throw.
+    /// </summary>
+    event Action? Changed;
+
     /// <summary>Adds an event and waits until it is stored in the shared ledger and applied locally.</summary>
     /// <param name="happened">The event. Duplicates are detected by event ID and counted once.</param>
     /// <param name="cancellationToken">Cancels the wait. The event may still be stored.</param>

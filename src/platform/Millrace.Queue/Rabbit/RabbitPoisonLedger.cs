@@ -35,6 +35,12 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
         _following = _tail.RunAsync(_stop.Token);
     }
 
+    public event Action? Changed
+    {
+        add => _replica.Changed += value;
+        remove => _replica.Changed -= value;
+    }
+
     public string? LagReason => _tail.LagReason;
 
     internal IRegionNotices Notices => _tail.Notices;

@@ -38,6 +38,8 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         _state = new PoisonState(rules);
     }
 
+    public event Action? Changed;
+
     public string? LagReason => _writer is null ? "The poison ledger is not open." : null;
 
     /// <summary>Opens or creates the database and replays the unexpired events.</summary>
@@ -104,8 +106,17 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         var state = _state;
         if (state.HasApplied(happened.EventId)) return state;
         var body = PoisonEventSerializer.Write(happened);
-        var change = new Change<bool>(() => Insert(happened, body), _ => _state = state = _state.Apply(happened));
+        var change = new Change<bool>(() => Insert(happened, body), _ => state = Apply(happened));
         await disk.ExecuteAsync(change, cancellationToken);
+        return state;
+    }
+
+    // Runs only on the writer thread. The exchange is a full fence, so a new handler sees the state or is called.
+    private PoisonState Apply(PoisonEvent happened)
+    {
+        var state = _state.Apply(happened);
+        Interlocked.Exchange(ref _state, state);
+        Changed?.Invoke();
         return state;
     }
 

@@ -27,6 +27,9 @@ internal sealed partial class PendingStrikes(
     private readonly Channel<(PoisonEvent Happened, TaskCompletionSource? Stored)> _backlog =
         Channel.CreateUnbounded<(PoisonEvent Happened, TaskCompletionSource? Stored)>();
 
+    /// <summary>Raised after the buffer has changed. Handlers must not block or throw.</summary>
+    public event Action? Changed;
+
     /// <summary>
     /// Buffers a crash record, so that it counts on this worker. Has no effect if the buffer is full.
     /// </summary>
@@ -36,12 +39,14 @@ internal sealed partial class PendingStrikes(
         {
             if (_strikes.Count < options.Value.PendingStrikesMax) _strikes[strike.Id] = strike;
         }
+        Changed?.Invoke();
     }
 
     /// <summary>Removes a crash record from the buffer because the ledger has stored it.</summary>
     public void Remove(Strike strike)
     {
         lock (_lock) _strikes.Remove(strike.Id);
+        Changed?.Invoke();
     }
 
     /// <summary>Returns the strikes of a fingerprint, both stored and buffered.</summary>

@@ -32,6 +32,34 @@ internal sealed partial class PoisonDetector(
     }
 
     /// <summary>
+    /// Waits until a condition is true, and checks it again whenever the stored or the buffered strikes change.
+    /// </summary>
+    /// <param name="until">Ends the wait without an exception.</param>
+    public async Task WaitUntilAsync(Func<bool> condition, CancellationToken until)
+    {
+        while (!until.IsCancellationRequested)
+        {
+            var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            void Wake() => changed.TrySetResult();
+
+            // Subscribe before the check, so that no change is missed.
+            using var cancellation = until.Register(Wake);
+            ledger.Changed += Wake;
+            pending.Changed += Wake;
+            try
+            {
+                if (condition()) return;
+                await changed.Task;
+            }
+            finally
+            {
+                ledger.Changed -= Wake;
+                pending.Changed -= Wake;
+            }
+        }
+    }
+
+    /// <summary>
     /// Creates a strike and counts it on this worker. Call <see cref="StoreAsync"/> to write it to the ledger.
     /// </summary>
     /// <param name="start">The image's status when the conversion started.</param>

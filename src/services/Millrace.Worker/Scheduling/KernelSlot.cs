@@ -63,11 +63,13 @@ internal sealed class KernelSlot(
     }
 
     /// <summary>Waits without occupying a slot.</summary>
-    public Task DelayAsync(TimeSpan delay)
+    /// <param name="until">Returns a task that also completes if its token is cancelled.</param>
+    public async Task WaitWithoutSlotAsync(Func<CancellationToken, Task> until)
     {
         if (IsQuarantined) LeaveQuarantine();
         ReleaseRegularSlot();
-        return Task.Delay(delay, time, wait);
+        await until(wait);
+        wait.ThrowIfCancellationRequested();
     }
 
     /// <summary>Releases the quarantine slot because crashes are no longer counted against the image.</summary>

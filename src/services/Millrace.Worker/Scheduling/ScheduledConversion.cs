@@ -20,7 +20,6 @@ internal sealed class ScheduledConversion(
     // How long the next image in the quarantine queue waits for the ledger to store this image's acquittal.
     private static readonly TimeSpan AcquittalWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ConfirmationWait = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ConfirmationPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly KernelAttempts _attempts = new(time);
     private bool _isConfirming = work.IsConfirming;
@@ -43,9 +42,12 @@ internal sealed class ScheduledConversion(
     {
         for (var restart = 0; restart < RestartsMax; restart++)
         {
-            var (step, start) = (Advance(), time.GetTimestamp());
-            for (; step.Action == PoisonAction.Wait && time.GetElapsedTime(start) < ConfirmationWait; step = Advance())
-                await slot.DelayAsync(ConfirmationPoll);
+            var step = Advance();
+            if (step.Action == PoisonAction.Wait)
+            {
+                await slot.WaitWithoutSlotAsync(WaitForConfirmationAsync);
+                step = Advance();
+            }
             var call = await (step.Action switch
             {
                 PoisonAction.RunRegular => CallRegularKernelAsync(),
@@ -64,6 +66,14 @@ internal sealed class ScheduledConversion(
             detector.GetStatus(work.Suspect), _isConfirming, _attempts.IsRetry, stopping.IsCancellationRequested);
         _isConfirming = step.IsConfirming;
         return step;
+    }
+
+    // Strikes that become too old to need a confirmation cause no change, so that is noticed only at the timeout.
+    private async Task WaitForConfirmationAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(ConfirmationWait, time);
+        using var until = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping, cancellationToken);
+        await detector.WaitUntilAsync(() => Advance().Action != PoisonAction.Wait, until.Token);
     }
 
     private bool MustRestart(KernelCallResult result) => result switch
@@ -120,11 +130,11 @@ internal sealed class ScheduledConversion(
     // A slow image can be isolated on several workers at once. The first result frees the other quarantine slots.
     private async Task<KernelCallResult> ConvertUntilConfirmedAsync(IQuarantineKernel kernel, ConversionRequest request)
     {
+        using var finished = new CancellationTokenSource();
         var converting = kernel.ConvertAsync(request);
-        while (await Task.WhenAny(converting, Task.Delay(ConfirmationPoll, time, CancellationToken.None)) != converting)
-        {
-            if (IsConfirmed) kernel.Stop();
-        }
+        var confirmed = detector.WaitUntilAsync(() => IsConfirmed, finished.Token);
+        if (await Task.WhenAny(converting, confirmed) == confirmed) kernel.Stop();
+        finished.Cancel();
         return await converting;
     }
 

@@ -24,6 +24,9 @@ internal sealed class PoisonReplica(PoisonRules rules)
     private bool _isCaughtUp;
     private int _reading;
 
+    /// <summary>Raised after <see cref="Known"/> has changed, while the replica is locked.</summary>
+    public event Action? Changed;
+
     /// <summary>The current crash records, including local events that have not been stored yet.</summary>
     public PoisonState Known => _known;
 
@@ -43,7 +46,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
         {
             if (_stored.HasApplied(happened.EventId)) return Task.FromResult(_stored);
             if (_pending.TryGetValue(happened.EventId, out var pending)) return pending.Stored.Task;
-            _known = _known.Apply(happened);
+            SetKnown(_known.Apply(happened));
             if (_pending.Count >= PendingMax)
             {
                 throw new IOException(
@@ -98,7 +101,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
                 pending[happened.EventId] = new(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
             foreach (var (id, local) in _pending) pending[id] = local;
             (_pending, _isCaughtUp) = (pending, true);
-            _known = _pending.Values.Aggregate(_stored, (state, next) => state.Apply(next.Event));
+            SetKnown(_pending.Values.Aggregate(_stored, (state, next) => state.Apply(next.Event)));
             return lost.Count;
         }
     }
@@ -118,6 +121,13 @@ internal sealed class PoisonReplica(PoisonRules rules)
         return lost;
     }
 
+    // The exchange is a full fence, so a new handler sees the state or is called.
+    private void SetKnown(PoisonState state)
+    {
+        Interlocked.Exchange(ref _known, state);
+        Changed?.Invoke();
+    }
+
     private void Read(int reading, PoisonEvent happened)
     {
         lock (_lock)
@@ -129,7 +139,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
             if (_history.Count > HistoryMax) _history.Dequeue();
             // Local events were applied before they appeared in the stream. Once none are pending, use the state built
             // in stream order, so that all processes agree.
-            _known = _isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(happened);
+            SetKnown(_isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(happened));
             pending?.Stored.SetResult(_stored);
         }
     }
