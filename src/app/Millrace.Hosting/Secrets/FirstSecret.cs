@@ -1,3 +1,5 @@
+using Millrace.Primitives.Files;
+
 namespace Millrace.Hosting.Secrets;
 
 /// <summary>

@@ -1,5 +1,5 @@
 using Millrace.Hosting.Roles;
-using Millrace.Hosting.Secrets;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Hosting.SingleServer;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Millrace.Core.Directories;
 using Millrace.Hosting.Secrets;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Hosting.SingleServer;
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 using Millrace.Hosting.Logging;
 using Millrace.Hosting.Roles;
-using Millrace.Hosting.Secrets;
+using Millrace.Primitives.Files;
 using Millrace.Storage.Files;
 
 namespace Millrace.Hosting.SingleServer;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Millrace.Hosting;
-using Millrace.Hosting.Secrets;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Backups;
 

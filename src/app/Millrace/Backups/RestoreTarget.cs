@@ -1,6 +1,6 @@
 using Millrace.Hosting;
-using Millrace.Hosting.Secrets;
 using Millrace.Hosting.SingleServer;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Backups;
 

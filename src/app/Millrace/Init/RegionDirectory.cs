@@ -1,5 +1,5 @@
 using System.Text;
-using Millrace.Hosting.Secrets;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Init;
 

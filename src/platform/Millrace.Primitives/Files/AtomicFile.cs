@@ -3,13 +3,13 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace Millrace.Hosting.Secrets;
+namespace Millrace.Primitives.Files;
 
 /// <summary>
 /// Writes small files atomically, so that they survive a process crash or power failure either complete or not at all.
 /// The content is written to a temporary file, flushed and renamed. Each file must have a single writer.
 /// </summary>
-internal static partial class AtomicFile
+public static partial class AtomicFile
 {
     /// <summary>The mode for files that contain secrets (0600).</summary>
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
