@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Millrace.Core.Directories;
 using Millrace.Metering.Journal;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Metering;
 
@@ -51,8 +52,9 @@ internal sealed class RecorderDirectory : IDisposable
     {
         var latest = ListEpochs().Select(epoch => epoch.Name.Epoch).Append(ReadLatest()).Max();
         var epoch = Math.Max(now.ToUnixTimeMilliseconds(), latest + 1);
-        Disk.Replace(
-            Path.Combine(_path, LatestName), Encoding.ASCII.GetBytes(epoch.ToString(CultureInfo.InvariantCulture)));
+        AtomicFile.Write(
+            Path.Combine(_path, LatestName), Encoding.ASCII.GetBytes(epoch.ToString(CultureInfo.InvariantCulture)),
+            Durability.Full);
         return EpochDirectory.Create(_path, new EpochName(recorder, epoch, now));
     }
 

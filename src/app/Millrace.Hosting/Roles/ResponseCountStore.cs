@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
 using Millrace.Core.Availability;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Hosting.Roles;
 
@@ -17,7 +18,6 @@ internal sealed partial class ResponseCountStore(
     ILogger<ResponseCountStore> log) : BackgroundService
 {
     private const string FolderSetting = ServiceOptions.Section + ":Folder";
-    private const string NewSuffix = ".new";
 
     /// <summary>
     /// Registers the store. Call this before adding services that handle requests, so that the counts are restored
@@ -81,12 +81,7 @@ internal sealed partial class ResponseCountStore(
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            using (var file = File.OpenHandle(path + NewSuffix, FileMode.Create, FileAccess.Write))
-            {
-                RandomAccess.Write(file, ResponseHistorySerializer.Write(tally.GetHistory()), 0);
-                RandomAccess.FlushToDisk(file);
-            }
-            File.Move(path + NewSuffix, path, overwrite: true);
+            AtomicFile.Write(path, ResponseHistorySerializer.Write(tally.GetHistory()), Durability.OldOrNew);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

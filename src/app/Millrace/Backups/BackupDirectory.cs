@@ -104,9 +104,9 @@ internal static class BackupDirectory
     {
         foreach (var path in Directory.EnumerateDirectories(root, "*", Recursive))
         {
-            if (Path.GetFileName(path) != FileTree.VolumeEntry) AtomicFile.FlushDirectory(path);
+            if (Path.GetFileName(path) != FileTree.VolumeEntry) DiskFlush.FlushDirectory(path);
         }
-        AtomicFile.FlushDirectory(root);
+        DiskFlush.FlushDirectory(root);
     }
 
     /// <summary>Returns whether a directory is missing or empty. The root of a new volume counts as empty.</summary>

@@ -31,7 +31,7 @@ internal sealed class RestoreTarget : IDisposable
                 $"--data: '{data}' is not empty: it has '{other}'. Stop its server and move its contents away.");
         }
         var target = new RestoreTarget(data, new(marker, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
-        AtomicFile.FlushDirectory(data);
+        DiskFlush.FlushDirectory(data);
         return target;
     }
 
@@ -65,7 +65,7 @@ internal sealed class RestoreTarget : IDisposable
     {
         BackupDirectory.FlushDirectories(_data);
         File.Delete(_marker.Name);
-        AtomicFile.FlushDirectory(_data);
+        DiskFlush.FlushDirectory(_data);
     }
 
     public void Dispose() => _marker.Dispose();

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Convert;
 
@@ -70,21 +71,13 @@ internal static class ImageFile
             throw new IOException($"'{path}' is a device, a pipe or a socket. Specify a file, or - for stdout.");
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
         Directory.CreateDirectory(folder);
-        var part = Path.Combine(folder, GetTemporaryName(Path.GetFileName(path)));
+        using var draft = new DraftFile(Path.Combine(folder, GetTemporaryName(Path.GetFileName(path))));
+        await draft.Stream.WriteAsync(bytes, cancellationToken);
+        var isReplacement = File.Exists(path);
+        if (isReplacement) CopyPermissions(path, draft.Stream.Name);
 
-        // If the name is taken by a link, writing to it would change the link's target.
-        File.Delete(part);
-        try
-        {
-            await File.WriteAllBytesAsync(part, bytes, cancellationToken);
-            if (File.Exists(path)) PrepareReplacement(path, part);
-            File.Move(part, path, overwrite: true);
-        }
-        catch
-        {
-            File.Delete(part);
-            throw;
-        }
+        // Without the flush, a power failure could lose both the old and the new content.
+        draft.Publish(path, isReplacement ? Durability.OldOrNew : Durability.None);
     }
 
     /// <summary>Returns whether a file can be the incomplete output of a command that was killed.</summary>
@@ -97,13 +90,9 @@ internal static class ImageFile
             ? $".{name}{TemporarySuffix}"
             : $".{System.Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}{TemporarySuffix}";
 
-    // Without the flush, a power failure could lose both the old and the new content.
-    private static void PrepareReplacement(string path, string part)
+    private static void CopyPermissions(string path, string part)
     {
-        using var file = new FileStream(part, FileMode.Open, FileAccess.ReadWrite);
-        file.Flush(flushToDisk: true);
         if (OperatingSystem.IsWindows()) return;
-        // Set the permissions last, because a read-only file cannot be opened for flushing.
         var mode = File.GetUnixFileMode(path);
         // On a FAT disk, all files have the same permissions, and an attempt to set them can fail.
         if (mode != File.GetUnixFileMode(part)) File.SetUnixFileMode(part, mode);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Millrace.Core.Identity;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Identity.Snapshots;
 
@@ -16,11 +17,7 @@ internal sealed class IdentitySnapshotFile(string folder)
     private const string SnapshotFileName = "identity.copy";
     private const string LastContactFileName = "identity.heard";
     private const string ChecksumPrefix = "sha256 ";
-    private const string NewSuffix = ".new";
     private const int BufferBytes = 1 << 16;
-
-    // The file contains secrets: URL signing pairs and, on webhook senders, webhook secrets.
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private string SnapshotPath => Path.Combine(folder, SnapshotFileName);
 
@@ -137,25 +134,14 @@ internal sealed class IdentitySnapshotFile(string folder)
         await stream.WriteAsync("\n"u8.ToArray());
     }
 
-    // Writes and flushes a temporary file before renaming it, so that a partial file is never visible.
     private static async Task ReplaceAsync(
         string path, Func<FileStream, Task> write, CancellationToken cancellationToken)
     {
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.Create,
-            Access = FileAccess.Write,
-            BufferSize = BufferBytes,
-        };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;
-        await using (var stream = new FileStream(path + NewSuffix, options))
-        {
-            await write(stream);
-            await stream.FlushAsync(cancellationToken);
-            stream.Flush(flushToDisk: true);
-        }
+        // The file contains secrets: URL signing pairs and, on webhook senders, webhook secrets.
+        using var draft = new DraftFile(path + AtomicFile.DraftSuffix, AtomicFile.OwnerOnly);
+        await write(draft.Stream);
         cancellationToken.ThrowIfCancellationRequested();
-        File.Move(path + NewSuffix, path, overwrite: true);
+        draft.Publish(path, Durability.OldOrNew);
     }
 
     private static DateTimeOffset Max(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;

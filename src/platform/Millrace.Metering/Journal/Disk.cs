@@ -40,28 +40,6 @@ internal static partial class Disk
         if (Allocate(file, 0, 0, bytes) != 0) throw CreateException("allocate disk space");
     }
 
-    /// <summary>Flushes a directory's entries to disk.</summary>
-    /// <exception cref="IOException">The flush failed.</exception>
-    public static void FlushDirectory(string folder)
-    {
-        using var handle = Open(folder, 0);
-        if (handle.IsInvalid || FlushAll(handle) != 0) throw CreateException($"flush the directory '{folder}'");
-    }
-
-    /// <summary>Replaces a small file atomically. The new content is durable when this method returns.</summary>
-    /// <exception cref="IOException">The write failed. The file is never left partially written.</exception>
-    public static void Replace(string path, ReadOnlySpan<byte> bytes)
-    {
-        var made = path + ".new";
-        using (var file = File.OpenHandle(made, FileMode.Create, FileAccess.Write))
-        {
-            RandomAccess.Write(file, bytes, 0);
-            Flush(file);
-        }
-        File.Move(made, path, overwrite: true);
-        FlushDirectory(Path.GetDirectoryName(path)!);
-    }
-
     private static IOException CreateException(string act)
     {
         var reason = new Win32Exception(Marshal.GetLastPInvokeError());
@@ -76,12 +54,6 @@ internal static partial class Disk
 
     [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     private static partial int Allocate(SafeFileHandle file, int mode, long offset, long length);
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial SafeFileHandle Open(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int FlushAll(SafeFileHandle file);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int FlushBytes(SafeFileHandle file);

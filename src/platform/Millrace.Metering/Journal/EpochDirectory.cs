@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Metering.Journal;
 
@@ -30,8 +31,8 @@ internal sealed class EpochDirectory
         var path = System.IO.Path.Combine(parent, name.Epoch.ToString(CultureInfo.InvariantCulture));
         Directory.CreateDirectory(path);
         var text = JsonSerializer.SerializeToUtf8Bytes(name, EpochJson.Default.EpochName);
-        Disk.Replace(System.IO.Path.Combine(path, NameFile), text);
-        Disk.FlushDirectory(parent);
+        AtomicFile.Write(System.IO.Path.Combine(path, NameFile), text, Durability.Full);
+        DiskFlush.FlushDirectory(parent);
         return new EpochDirectory(path, name);
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.MemoryMappedFiles;
 using Microsoft.Win32.SafeHandles;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Metering.Journal;
 
@@ -80,7 +81,7 @@ internal sealed unsafe class JournalFile : IDisposable
                 path, FileMode.Create, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
             Disk.Reserve(handle, bytes);
             Disk.Flush(handle);
-            Disk.FlushDirectory(folder);
+            DiskFlush.FlushDirectory(folder);
             return new JournalFile(handle, number, bytes);
         }
         catch

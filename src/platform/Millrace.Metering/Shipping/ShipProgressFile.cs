@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Millrace.Metering.Journal;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Metering.Shipping;
 
@@ -29,8 +30,9 @@ internal static class ShipProgressFile
 
     /// <summary>Saves the progress atomically. The progress is durable when this method returns.</summary>
     /// <exception cref="IOException">The write failed. The file is never left partially written.</exception>
-    public static void Write(EpochDirectory epoch, string store, ShipProgress progress) => Disk.Replace(
-        GetPath(epoch, store), JsonSerializer.SerializeToUtf8Bytes(progress, ShipJson.Default.ShipProgress));
+    public static void Write(EpochDirectory epoch, string store, ShipProgress progress) => AtomicFile.Write(
+        GetPath(epoch, store), JsonSerializer.SerializeToUtf8Bytes(progress, ShipJson.Default.ShipProgress),
+        Durability.Full);
 
     private static string GetPath(EpochDirectory epoch, string store) => Path.Combine(epoch.Path, store + ".json");
 }

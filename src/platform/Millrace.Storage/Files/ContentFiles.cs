@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Storage.Files;
 
@@ -52,7 +53,7 @@ internal sealed class ContentFiles : IDisposable
             using var above = OpenPath(parent.FullName);
 
             // Skip parent directories that cannot be opened, because this process did not create them.
-            if (!above.IsInvalid) _ = Posix.Sync(above);
+            if (!above.IsInvalid) _ = DiskFlush.Sync(above);
         }
         using var store = OpenPath(path);
         _root = store.IsInvalid
@@ -84,7 +85,7 @@ internal sealed class ContentFiles : IDisposable
     /// <summary>Flushes a file and its directory entry to disk.</summary>
     public void Flush(string id, SafeFileHandle file)
     {
-        if (Posix.Sync(file) != 0 || Posix.Sync(GetDirectory(id)) != 0)
+        if (DiskFlush.Sync(file) != 0 || DiskFlush.Sync(GetDirectory(id)) != 0)
             throw DiskFailure.FromLastError($"sync '{GetPath(id)}'");
     }
 
@@ -195,7 +196,7 @@ internal sealed class ContentFiles : IDisposable
     {
         if (Posix.MakeDirectory(parent, name, DirectoryMode) != 0 && Marshal.GetLastPInvokeError() != Posix.Exists)
             throw DiskFailure.FromLastError($"create the directory '{name}'");
-        if (Posix.Sync(parent) != 0) throw DiskFailure.FromLastError($"sync the parent directory of '{name}'");
+        if (DiskFlush.Sync(parent) != 0) throw DiskFailure.FromLastError($"sync the parent directory of '{name}'");
         var folder = Posix.Open(parent, name, Posix.ReadDirectory, 0);
         return folder.IsInvalid ? throw DiskFailure.FromLastError($"open '{name}'") : folder;
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
 using Millrace.Core.Objects;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Billing.Raw;
 
@@ -59,15 +60,17 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
         {
             await using var stored = await store.GetAsync(key, range: null, cancellationToken);
             if (stored is null) return new(key, hash, null, $"'{key}' is missing, although its manifest exists.");
-            var found = await CopyAsync(stored.Content, part, cancellationToken);
+            using var draft = new DraftFile(part);
+            var found = await CopyAsync(stored.Content, draft.Stream, cancellationToken);
             if (found == hash)
             {
-                File.Move(part, path, overwrite: true);
+                // Later runs trust the final name, so a power failure must not leave a partial file under it.
+                draft.Publish(path, Durability.OldOrNew);
                 return new(key, hash, path, null);
             }
             var folder = Directory.CreateDirectory(Path.Combine(options.WorkFolder!, "set-aside")).FullName;
             var aside = Path.Combine(folder, $"{found}.parquet");
-            File.Move(part, aside, overwrite: true);
+            draft.Publish(aside, Durability.OldOrNew);
             return new(key, hash, null,
                 $"'{key}' is corrupt: its SHA-256 hash is {found}; expected {hash}. A copy was saved as '{aside}'.");
         }
@@ -77,21 +80,17 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
         }
     }
 
-    private static async Task<string> CopyAsync(Stream content, string path, CancellationToken cancellationToken)
+    private static async Task<string> CopyAsync(Stream content, Stream file, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
         try
         {
-            await using var file = new FileStream(path, FileMode.Create, FileAccess.Write);
             while (await content.ReadAsync(buffer, cancellationToken) is > 0 and var read)
             {
                 hash.AppendData(buffer, 0, read);
                 await file.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
             }
-            // Later runs trust the final file name, so flush before the rename. Otherwise a power failure could leave a
-            // partial file under that name.
-            file.Flush(flushToDisk: true);
             return Convert.ToHexStringLower(hash.GetCurrentHash());
         }
         finally

@@ -1,7 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Directories;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Management.Store;
 
@@ -15,7 +17,6 @@ internal sealed partial class SecretEncryptor : IDisposable
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
     private const byte Version = 1;
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     // AesGcm has a single native context. Concurrent use fails, or produces a value that cannot be decrypted.
     private readonly Lock _cipherLock = new();
@@ -95,23 +96,12 @@ internal sealed partial class SecretEncryptor : IDisposable
     private static void CreateKeyFile(string path)
     {
         WriteAccess.Require("Management:Store:SealFile", Path.GetDirectoryName(Path.GetFullPath(path))!);
-        var draft = $"{path}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8))}";
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerOnly;
-        using (var writer = new StreamWriter(draft, options))
-        {
-            writer.WriteLine(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes)));
-            writer.Flush();
-            ((FileStream)writer.BaseStream).Flush(flushToDisk: true);
-        }
-        try
-        {
-            PublishIfAbsent(draft, path);
-        }
-        finally
-        {
-            File.Delete(draft);
-        }
+        var draftPath = $"{path}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8))}";
+        var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
+        using var draft = new DraftFile(draftPath, AtomicFile.OwnerOnly);
+        draft.Stream.Write(Encoding.ASCII.GetBytes(key + "\n"));
+        draft.Close(Durability.OldOrNew);
+        PublishIfAbsent(draftPath, path);
     }
 
     // On Unix, File.Move checks for an existing file and then renames, so two processes could both succeed. link() is

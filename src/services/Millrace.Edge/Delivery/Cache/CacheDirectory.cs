@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Millrace.Edge.Delivery.PurgeState;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Edge.Delivery.Cache;
 
@@ -82,31 +83,18 @@ internal sealed class CacheDirectory
     {
         var path = GetPath(file);
         var temporary = Path.Combine(_path, file.Stamp.ToString("x16", CultureInfo.InvariantCulture) + TemporarySuffix);
+        using var draft = new DraftFile(temporary);
         try
         {
-            Write(temporary, parts);
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.Move(temporary, path, overwrite: true);
-        }
-        catch
-        {
-            File.Delete(temporary);
-            throw;
-        }
-    }
-
-    private static void Write(string path, IReadOnlyList<ReadOnlyMemory<byte>> parts)
-    {
-        using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write);
-        try
-        {
-            RandomAccess.Write(file, parts, fileOffset: 0);
+            RandomAccess.Write(draft.Stream.SafeFileHandle, parts, fileOffset: 0);
         }
         catch (ArgumentOutOfRangeException exception)
         {
             // .NET reports EFBIG as an ArgumentOutOfRangeException.
             throw new IOException("The file exceeds the size limit of the file system or the process.", exception);
         }
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        draft.Publish(path, Durability.None);
     }
 
     private void Load()

@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Edge.Delivery.Purges;
 
@@ -35,8 +37,7 @@ internal sealed partial class PurgePositionFile(IOptions<ImageCacheOptions> opti
         try
         {
             Directory.CreateDirectory(options.Value.Folder);
-            File.WriteAllText(_path + ".new", Format(position));
-            File.Move(_path + ".new", _path, overwrite: true);
+            AtomicFile.Write(_path, Encoding.ASCII.GetBytes(Format(position)), Durability.None);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
