@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Millrace.Bench.SideBySide;
+using Millrace.Harness.Load;
 
 namespace Millrace.Bench.Crashes;
 
@@ -87,20 +88,9 @@ internal sealed class KernelCrashDrill(
     private double Milliseconds(TimedResponse answer) =>
         time.GetElapsedTime(answer.Sent, answer.Answered).TotalMilliseconds;
 
-    private Task LoadAsync(LoadGenerator load, int requests, CancellationToken cancellationToken)
-    {
-        var next = -1;
-        return Task.WhenAll(Enumerable.Range(0, concurrency).Select(_ => WorkAsync()));
-
-        async Task WorkAsync()
-        {
-            while (!cancellationToken.IsCancellationRequested
-                && Interlocked.Increment(ref next) is var i && i < requests)
-            {
-                _answers.Enqueue(await SendAsync(load, photos[i % photos.Count]));
-            }
-        }
-    }
+    private Task LoadAsync(LoadGenerator load, int requests, CancellationToken stop) =>
+        new ClosedLoop(concurrency, time).RunAsync(
+            requests, async index => _answers.Enqueue(await SendAsync(load, photos[index % photos.Count])), stop);
 
     // The request is never canceled, so that the benchmark does not cause failures itself.
     private async Task<TimedResponse> SendAsync(LoadGenerator load, Photo photo)

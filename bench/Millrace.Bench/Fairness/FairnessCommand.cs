@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Net;
 using Millrace.Bench.Identity;
+using Millrace.Bench.SideBySide;
 using Millrace.Core.Plans;
 
 namespace Millrace.Bench.Fairness;
@@ -66,8 +67,9 @@ internal static class FairnessCommand
         var tenants = new BenchTenants(Others + 1, limits);
         var refusals = new ConcurrentQueue<double>();
         await using var edge = await BenchEdge.StartAsync(tenants, kernels, refusals, settings, cancellationToken);
-        using var without = new TenantLoads(edge.Address, tenants);
-        using var with = new TenantLoads(edge.Address, tenants);
+        using var load = new LoadGenerator(TimeProvider.System);
+        var without = new TenantLoads(load, edge.Address, tenants);
+        var with = new TenantLoads(load, edge.Address, tenants);
         for (var round = -1; round < rounds; round++)
         {
             await without.RunAsync(span, isGreedy: false, cancellationToken);
@@ -84,55 +86,44 @@ internal static class FairnessCommand
     }
 
     /// <summary>The load of the well-behaved tenants and the greedy tenant.</summary>
-    private sealed class TenantLoads : IDisposable
+    private sealed class TenantLoads(LoadGenerator load, Uri address, BenchTenants tenants)
     {
-        private readonly List<PacedLoad> _others;
-        private readonly PacedLoad _greedy;
+        private readonly List<MeasuredRequest> _others = [];
+        private readonly List<MeasuredRequest> _greedy = [];
 
-        public TenantLoads(Uri address, BenchTenants tenants)
+        private double Goodput => (double)GetLatencies(_others, HttpStatusCode.OK).Count / _others.Count;
+
+        public async Task RunAsync(TimeSpan span, bool isGreedy, CancellationToken cancellationToken)
         {
-            _others = [.. Enumerable.Range(0, Others).Select(
-                tenant => new PacedLoad(address, tenants.GetKey(tenant), PerSecond, TimeProvider.System))];
-            _greedy = new PacedLoad(address, tenants.GetKey(Hog), HogPerSecond, TimeProvider.System);
-        }
+            var others = Task.WhenAll(Enumerable.Range(0, Others).Select(tenant => SendAsync(tenant, PerSecond)));
+            if (isGreedy) _greedy.AddRange(await SendAsync(Hog, HogPerSecond));
+            foreach (var requests in await others) _others.AddRange(requests);
 
-        private double Goodput => (double)_others.Sum(CountSuccesses) / _others.Sum(load => load.Sent);
-
-        public Task RunAsync(TimeSpan span, bool isGreedy, CancellationToken cancellationToken)
-        {
-            var running = _others.Select(load => load.RunAsync(span, cancellationToken));
-            return Task.WhenAll(isGreedy ? running.Append(_greedy.RunAsync(span, cancellationToken)) : running);
+            Task<IEnumerable<MeasuredRequest>> SendAsync(int tenant, double perSecond) => load.RunAtRateAsync(
+                address, tenants.GetKey(tenant), BenchEdge.FakeImage.Bytes, perSecond, span, cancellationToken);
         }
 
         public void Reset()
         {
-            _others.ForEach(load => load.Reset());
-            _greedy.Reset();
+            _others.Clear();
+            _greedy.Clear();
         }
 
         public void Add(
             Table table, string edge, string beside, TenantLoads without, IReadOnlyCollection<double> atTheEdge)
         {
-            var times = _others.SelectMany(load => load.Responses).Where(answer => answer.Status == HttpStatusCode.OK)
-                .Select(answer => answer.Milliseconds).ToList();
-            var refused = _greedy.Responses.Where(answer => answer.Status == HttpStatusCode.TooManyRequests)
-                .Select(answer => answer.Milliseconds).ToList();
+            var times = GetLatencies(_others, HttpStatusCode.OK);
+            var served = GetLatencies(_greedy, HttpStatusCode.OK);
+            var refused = GetLatencies(_greedy, HttpStatusCode.TooManyRequests);
+            var unavailable = GetLatencies(_greedy, HttpStatusCode.ServiceUnavailable);
             table.Add(
-                edge, beside, _others.Sum(load => load.Sent), _others.Sum(CountSuccesses), Goodput / without.Goodput,
-                Statistics.Median(times), Statistics.Quantile(times, 0.99), CountSuccesses(_greedy),
-                refused.Count, Count(HttpStatusCode.ServiceUnavailable), Statistics.Median(refused),
+                edge, beside, _others.Count, times.Count, Goodput / without.Goodput,
+                Statistics.Median(times), Statistics.Quantile(times, 0.99), served.Count,
+                refused.Count, unavailable.Count, Statistics.Median(refused),
                 Statistics.Quantile(refused, 0.99), Statistics.Median(atTheEdge), Statistics.Quantile(atTheEdge, 0.99));
         }
 
-        public void Dispose()
-        {
-            _others.ForEach(load => load.Dispose());
-            _greedy.Dispose();
-        }
-
-        private int Count(HttpStatusCode status) => _greedy.Responses.Count(answer => answer.Status == status);
-
-        private static int CountSuccesses(PacedLoad load) =>
-            load.Responses.Count(answer => answer.Status == HttpStatusCode.OK);
+        private static List<double> GetLatencies(List<MeasuredRequest> requests, HttpStatusCode status) =>
+            [.. requests.Where(request => request.Status == (int)status).Select(request => request.Milliseconds)];
     }
 }

@@ -118,12 +118,12 @@ internal static class RegionCommand
                 index => (address, photos[index % photos.Count]), requests, concurrency, cancellationToken);
             if (concurrency == 1)
             {
-                SequentialMedian.Add(Statistics.Median(run.Milliseconds));
+                SequentialMedian.Add(run.MedianMilliseconds);
                 return;
             }
             PerSecond.Add(run.PerSecond);
-            Median.Add(Statistics.Median(run.Milliseconds));
-            P99.Add(Statistics.Quantile(run.Milliseconds, 0.99));
+            Median.Add(run.MedianMilliseconds);
+            P99.Add(run.P99Milliseconds);
             Cpu.Add((GetCpuTime(processes) - own).TotalMilliseconds / requests);
             EngineCpu.Add((GetCpuTime(engines) - engine).TotalMilliseconds / requests);
         }

@@ -28,8 +28,8 @@ internal sealed class MeasuredServer(
         var run = await load.RunAsync(Request(photos), requests, concurrency, cancellationToken);
         Cpu.Add((ProcessStats.GetCpuTime(server.ProcessId) - cpu).TotalMilliseconds / requests);
         PerSecond.Add(run.PerSecond);
-        Median.Add(Statistics.Median(run.Milliseconds));
-        P99.Add(Statistics.Quantile(run.Milliseconds, 0.99));
+        Median.Add(run.MedianMilliseconds);
+        P99.Add(run.P99Milliseconds);
         KilobytesOut = run.BytesOut / 1000.0 / requests;
     }
 

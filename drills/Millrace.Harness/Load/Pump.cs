@@ -5,6 +5,9 @@ internal sealed class Pump(int underWayMax, TimeProvider time)
 {
     private const double SlowestRate = 0.001;
     private static readonly TimeSpan LongestWait = TimeSpan.FromMilliseconds(100);
+
+    // A shorter delay completes immediately, so the loop would spin.
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(1);
     private int _inFlight;
 
     /// <summary>Number of operations in flight.</summary>
@@ -28,7 +31,8 @@ internal sealed class Pump(int underWayMax, TimeProvider time)
             if (left > TimeSpan.Zero)
             {
                 // Wait in short steps, because the rate may change.
-                if (!await WaitAsync(left < LongestWait ? left : LongestWait, stop)) break;
+                var wait = TimeSpan.FromTicks(Math.Clamp(left.Ticks, ShortestWait.Ticks, LongestWait.Ticks));
+                if (!await WaitAsync(wait, stop)) break;
                 continue;
             }
             last = Math.Max(last + Period(perSecond()), time.GetTimestamp() - time.TimestampFrequency);
