@@ -1,6 +1,6 @@
 using System.Globalization;
 using Millrace.Drills.Checkers;
-using Millrace.Harness.Hosts;
+using Millrace.Engines;
 
 namespace Millrace.Drills.Demo;
 

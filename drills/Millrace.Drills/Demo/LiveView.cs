@@ -1,7 +1,7 @@
 using System.Globalization;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
-using Millrace.Harness.Hosts;
+using Millrace.Engines;
 using static System.FormattableString;
 
 namespace Millrace.Drills.Demo;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Millrace.Engines;
-using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,4 +1,4 @@
-using Millrace.Harness.Hosts;
+using Millrace.Engines;
 
 namespace Millrace.Drills.Faults;
 

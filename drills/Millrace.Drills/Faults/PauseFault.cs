@@ -1,5 +1,4 @@
 using Millrace.Engines;
-using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Faults;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using Millrace.Engines;
-using Millrace.Harness.Hosts;
 
 namespace Millrace.Harness.Running;
 

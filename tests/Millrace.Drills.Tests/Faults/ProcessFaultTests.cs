@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Millrace.Drills.Faults;
 using Millrace.Engines;
-using Millrace.Harness.Hosts;
 
 namespace Millrace.Drills.Tests.Faults;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace Millrace.Harness.Hosts;
+namespace Millrace.Engines;
 
 /// <summary>Reads processes from /proc. A process that has exited has no children and uses no memory.</summary>
-internal static class ProcessTree
+public static class ProcessTree
 {
     private const int StateField = 3;
     private const int FirstCpuTimeField = 14;
