@@ -16,6 +16,7 @@ public class ChildProcess : IAsyncDisposable
     private readonly Pipe _unread = new(new PipeOptions(pauseWriterThreshold: 0, useSynchronizationContext: false));
     private readonly StreamReader _lines;
     private readonly Task _capture;
+    private volatile bool _isDisposed;
 
     public ChildProcess(string program, params IEnumerable<string> arguments)
         : this(new ProcessStartInfo(program, arguments))
@@ -35,13 +36,14 @@ public class ChildProcess : IAsyncDisposable
             throw new InvalidOperationException(
                 $"{start.FileName} cannot be started. If it is missing, run as root: ./dev engines", exception);
         }
+        Id = _process.Id;
         _lines = new StreamReader(_unread.Reader.AsStream());
         _capture = Task.WhenAll(CaptureOutputAsync(), CaptureErrorsAsync());
     }
 
-    public int Id => _process.Id;
+    public int Id { get; }
 
-    public bool HasExited => _process.HasExited;
+    public bool HasExited => _isDisposed || _process.HasExited;
 
     public string Errors
     {
@@ -98,6 +100,16 @@ public class ChildProcess : IAsyncDisposable
     public Task<string?> ReadLineAsync(TimeSpan? timeout = null) =>
         _lines.ReadLineAsync().WaitAsync(timeout ?? DefaultTimeout, TimeProvider.System);
 
+    /// <summary>Sends a signal. The program has not been reaped, so its ID cannot have been reused.</summary>
+    /// <exception cref="InvalidOperationException">The program has exited.</exception>
+    public void Signal(int signal)
+    {
+        if (!HasExited && Signals.TrySend(Id, signal)) return;
+        throw new InvalidOperationException(HasExited
+            ? $"Process {Id} exited with status {_process.ExitCode} at {_process.ExitTime:O}. {Errors}"
+            : $"Process {Id} did not accept signal {signal}.");
+    }
+
     /// <summary>Sends SIGKILL to the program only. What it has already written can still be read.</summary>
     public void Kill() => _process.Kill();
 
@@ -118,8 +130,10 @@ public class ChildProcess : IAsyncDisposable
 
     public virtual async ValueTask DisposeAsync()
     {
+        if (_isDisposed) return;
         if (!HasExited) _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync();
+        _isDisposed = true;
         _process.Dispose();
         _lines.Dispose();
         await _output.DisposeAsync();

@@ -5,20 +5,14 @@ namespace Millrace.Engines;
 
 /// <summary>
 /// Starts child processes that Linux kills when the current process exits for any reason. Each child requests SIGKILL
-/// on the death of its parent. Linux treats the starting thread as the parent, so one dedicated thread starts all
-/// children and runs until disposal.
+/// on the death of its parent. Linux treats the starting thread as the parent, so one thread that never exits starts
+/// all children.
 /// </summary>
-internal sealed class EngineThread : IDisposable
+internal static class EngineThread
 {
-    private const int StartsMax = 64;
+    private const int PendingStartsMax = 64;
 
-    private readonly BlockingCollection<Action> _starts = new(StartsMax);
-
-    public EngineThread()
-    {
-        var thread = new Thread(Run) { IsBackground = true, Name = "engines" };
-        thread.Start();
-    }
+    private static readonly BlockingCollection<Action> Starts = StartThread();
 
     /// <summary>
     /// Starts a child process that is killed when the current process exits, even after the child calls exec.
@@ -27,7 +21,7 @@ internal sealed class EngineThread : IDisposable
     /// The program, arguments and environment. The program runs through setpriv and a shell.
     /// </param>
     /// <param name="output">The absolute path of the file that receives stdout and stderr.</param>
-    public Task<Process> StartAsync(ProcessStartInfo start, string output)
+    public static Task<ChildProcess> StartAsync(ProcessStartInfo start, string output)
     {
         const string become = "exec \"$@\" >>\"$0\" 2>&1 </dev/null";
         IEnumerable<string> arguments =
@@ -41,33 +35,32 @@ internal sealed class EngineThread : IDisposable
         {
             bound.Environment[name] = value;
         }
-        var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _starts.Add(() => Start(bound, started));
+        var started = new TaskCompletionSource<ChildProcess>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Starts.Add(() => Start(bound, started));
         return started.Task;
     }
 
-    /// <summary>Stops the thread, which kills all child processes that are still running.</summary>
-    public void Dispose() => _starts.CompleteAdding();
-
-    private static void Start(ProcessStartInfo start, TaskCompletionSource<Process> started)
+    private static void Start(ProcessStartInfo start, TaskCompletionSource<ChildProcess> started)
     {
         try
         {
-            started.SetResult(Process.Start(start)!);
+            started.SetResult(new ChildProcess(start));
         }
-        catch (Exception exception)
-            when (exception is System.ComponentModel.Win32Exception or InvalidOperationException)
+        catch (InvalidOperationException exception)
         {
             started.SetException(exception);
         }
     }
 
-    private void Run()
+    private static BlockingCollection<Action> StartThread()
     {
-        foreach (var start in _starts.GetConsumingEnumerable())
+        var starts = new BlockingCollection<Action>(PendingStartsMax);
+        new Thread(Run) { IsBackground = true, Name = "engines" }.Start();
+        return starts;
+
+        void Run()
         {
-            start();
+            foreach (var start in starts.GetConsumingEnumerable()) start();
         }
-        _starts.Dispose();
     }
 }

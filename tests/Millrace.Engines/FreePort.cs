@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 
 namespace Millrace.Engines;
 
@@ -14,24 +15,15 @@ internal static class FreePort
 
     /// <summary>Returns a free port on 127.0.0.1.</summary>
     /// <exception cref="InvalidOperationException">No free port was found.</exception>
-    public static int Take(Random random)
-    {
-        for (var tries = 0; tries < AttemptsMax; tries++)
-        {
-            var port = random.Next(First, AfterLast);
-            if (IsFree(port)) return port;
-        }
-        throw new InvalidOperationException(
-            $"No free port between {First} and {AfterLast} after {AttemptsMax} attempts.");
-    }
+    public static int Take() => TakeRange(1);
 
     /// <summary>Returns the first port of a range of consecutive free ports.</summary>
     /// <exception cref="InvalidOperationException">No free range was found.</exception>
-    public static int TakeRange(Random random, int count)
+    public static int TakeRange(int count)
     {
         for (var tries = 0; tries < AttemptsMax; tries++)
         {
-            var port = random.Next(First, AfterLast - count);
+            var port = RandomNumberGenerator.GetInt32(First, AfterLast - count);
             if (Enumerable.Range(port, count).All(IsFree)) return port;
         }
         throw new InvalidOperationException($"No range of {count} free ports was found after {AttemptsMax} attempts.");

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Millrace.Engines;
 
 /// <summary>
@@ -8,14 +6,17 @@ namespace Millrace.Engines;
 /// </summary>
 public sealed class RabbitCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
     private const int StartsMax = 3;
 
-    private readonly EngineThread _thread;
-    private readonly List<Process> _nameServices = [];
-    private readonly List<RabbitNode> _nodes = [];
+    private readonly List<ServerProcess> _nameServices;
+    private readonly List<RabbitNode> _nodes;
 
-    private RabbitCluster(EngineThread thread) => _thread = thread;
+    private RabbitCluster(RabbitPlan plan)
+    {
+        _nameServices =
+            [.. plan.NameServices().Select(start => new ServerProcess("epmd", start, plan.NameServiceOutput))];
+        _nodes = [.. plan.Nodes.Select(node => new RabbitNode(node))];
+    }
 
     /// <summary>The nodes, ordered by name.</summary>
     public IReadOnlyList<RabbitNode> Nodes => _nodes;
@@ -40,13 +41,10 @@ public sealed class RabbitCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfLessThan(hosts.Count, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(hosts.Count, 9);
         RabbitPackage.Program("rabbitmq-server");
-        var plan = RabbitPlan.Create(Path.GetFullPath(folder), hosts);
-        var cluster = new RabbitCluster(new EngineThread());
+        var cluster = new RabbitCluster(RabbitPlan.Create(Path.GetFullPath(folder), hosts));
         try
         {
-            foreach (var service in plan.NameServices())
-                cluster._nameServices.Add(await cluster._thread.StartAsync(service, plan.NameServiceOutput));
-            await cluster.StartNodesAsync(plan, cancellationToken);
+            await cluster.StartAllAsync(cancellationToken);
             return cluster;
         }
         catch
@@ -70,13 +68,12 @@ public sealed class RabbitCluster : IAsyncDisposable
     public async Task RecoverAsync()
     {
         if (!NeedsRecovery) return;
-        using var limit = new CancellationTokenSource(StartLimit);
         var anew = _nodes.Where(node => node.NeedsStart).ToList();
         try
         {
             for (var start = 1; Broken is null; start++)
             {
-                foreach (var node in anew) await node.RestartAsync(limit.Token);
+                foreach (var node in anew) await node.RestartAsync(CancellationToken.None);
                 var apart = await Task.WhenAll(_nodes.Select(node => node.WaitForPeersAsync(_nodes.Count)));
                 anew = [.. _nodes.Where((_, index) => apart[index] is not null)];
                 if (anew.Count == 0) break;
@@ -100,20 +97,13 @@ public sealed class RabbitCluster : IAsyncDisposable
         {
             await node.KillIfRunningAsync();
         }
-        foreach (var service in _nameServices)
-        {
-            if (!service.HasExited) Signals.Send(service, Signals.Kill);
-            await service.WaitForExitAsync();
-        }
-        _thread.Dispose();
+        foreach (var service in _nameServices) await service.DisposeAsync();
     }
 
-    private async Task StartNodesAsync(RabbitPlan plan, CancellationToken cancellationToken)
+    private async Task StartAllAsync(CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(StartLimit);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        _nodes.AddRange(plan.Nodes.Select(node => new RabbitNode(node, _thread)));
-        await Task.WhenAll(_nodes.Select(node => node.StartAsync(linked.Token)));
+        foreach (var service in _nameServices) await service.StartAsync(cancellationToken);
+        await Task.WhenAll(_nodes.Select(node => node.StartAsync(cancellationToken)));
         if (await _nodes[0].WaitForPeersAsync(_nodes.Count) is { } apart) throw new TimeoutException(apart);
     }
 }

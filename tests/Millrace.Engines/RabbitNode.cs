@@ -8,24 +8,31 @@ namespace Millrace.Engines;
 public sealed class RabbitNode
 {
     private static readonly TimeSpan ControlLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
-    private const int StartsMax = 3;
     private const int JoinTimeoutSeconds = 50;
-    private const int LogTailCharacters = 2_000;
     private const int OutputCharactersMax = 500;
 
     // Peers consider a silent node down after 75% to 100% of net_ticktime, which is 5 seconds here.
     private static readonly TimeSpan PartitionThreshold = TimeSpan.FromSeconds(3);
 
     private readonly RabbitNodePlan _plan;
-    private readonly EngineThread _thread;
-    private Process? _process;
+    private readonly ServerProcess _process;
     private bool _hasInjectedFault;
     private bool _hung;
     private long? _paused;
 
-    internal RabbitNode(RabbitNodePlan plan, EngineThread thread) => (_plan, _thread) = (plan, thread);
+    internal RabbitNode(RabbitNodePlan plan)
+    {
+        _plan = plan;
+        _process = new(plan.Name, plan.Server(), plan.OutputPath)
+        {
+            OwnLogPath = plan.LogPath,
+            IsReadyAsync = IsReadyAsync,
+            StartTimeout = TimeSpan.FromMinutes(2),
+
+            // RabbitMQ 3.10.8 can exit when its peers start at the same time. A service manager would restart it.
+            StartsMax = 3,
+        };
+    }
 
     /// <summary>The host that runs the node.</summary>
     public EngineHost Host => _plan.Host;
@@ -40,33 +47,16 @@ public sealed class RabbitNode
     public Uri Address => _plan.Address;
 
     /// <summary>The ID of the current or most recent broker process.</summary>
-    /// <exception cref="InvalidOperationException">The node has never been started.</exception>
-    public int ProcessId => (_process ?? throw new InvalidOperationException($"{Name} was not started.")).Id;
+    public int ProcessId => _process.ProcessId;
 
-    /// <summary>
-    /// Starts or restarts the node and waits until it accepts connections. If the broker exits during startup, it is
-    /// started again, as a service manager would do. RabbitMQ 3.10.8 can exit when its peers start at the same time.
-    /// </summary>
-    /// <param name="cancellationToken">Cancels the wait but does not stop the node.</param>
-    /// <exception cref="InvalidOperationException">The node is already running, or every attempt failed.</exception>
-    /// <exception cref="TimeoutException">The wait was canceled or took over two minutes.</exception>
-    public async Task StartAsync(CancellationToken cancellationToken)
-    {
-        if (_process is { HasExited: false }) throw new InvalidOperationException($"{Name} is already running.");
-        using var limit = new CancellationTokenSource(StartLimit);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        for (var start = 1; !await TryStartAsync(linked.Token); start++)
-        {
-            if (start == StartsMax) throw new InvalidOperationException($"{Name} exited at startup. {LogTail()}");
-        }
-    }
+    /// <inheritdoc cref="ServerProcess.StartAsync"/>
+    public Task StartAsync(CancellationToken cancellationToken) => _process.StartAsync(cancellationToken);
 
     /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
-    public async Task KillAsync()
+    public Task KillAsync()
     {
         _hasInjectedFault = true;
-        Signals.Send(_process!, Signals.Kill);
-        await _process!.WaitForExitAsync();
+        return _process.KillAsync();
     }
 
     /// <summary>Sends SIGSTOP, so that the process stays alive but does not respond.</summary>
@@ -74,13 +64,13 @@ public sealed class RabbitNode
     {
         _hasInjectedFault = true;
         _paused = TimeProvider.System.GetTimestamp();
-        Signals.Send(_process!, Signals.Stop);
+        _process.Pause();
     }
 
     /// <summary>Sends SIGCONT.</summary>
     public void Resume()
     {
-        Signals.Send(_process!, Signals.Continue);
+        _process.Resume();
         _hung |= _paused is { } since && TimeProvider.System.GetElapsedTime(since) > PartitionThreshold;
         _paused = null;
     }
@@ -157,7 +147,7 @@ public sealed class RabbitNode
     /// Whether the node is stopped or has hung. A node that hung for longer than net_ticktime rejoins the cluster, but
     /// newly declared queues are no longer visible between that node and its peers.
     /// </summary>
-    internal bool NeedsStart => _hung || _paused is not null || _process is null or { HasExited: true };
+    internal bool NeedsStart => _hung || _paused is not null || !_process.IsRunning;
 
     /// <summary>Kills the node if it is running, then starts it.</summary>
     internal async Task RestartAsync(CancellationToken cancellationToken)
@@ -192,18 +182,18 @@ public sealed class RabbitNode
             var together = await EvaluateAsync(string.Create(
                 CultureInfo.InvariantCulture,
                 $"rabbit_nodes:await_running_count({nodes}, {JoinTimeoutSeconds * 1000})"));
-            return together == "ok" ? null : $"{Name} has not joined the cluster: {together} {LogTail()}";
+            return together == "ok" ? null : $"{Name} has not joined the cluster: {together} {_process.ReadLogTail()}";
         }
         catch (Exception exception) when (exception is InvalidOperationException or TimeoutException)
         {
-            return $"{Name} has not joined the cluster: {exception.Message} {LogTail()}";
+            return $"{Name} has not joined the cluster: {exception.Message} {_process.ReadLogTail()}";
         }
     }
 
     /// <summary>Kills the node if it is running.</summary>
     internal async Task KillIfRunningAsync()
     {
-        if (_process is { HasExited: false }) await KillAsync();
+        if (_process.IsRunning) await KillAsync();
     }
 
     private async Task<string> RunAsync(string what, ProcessStartInfo start, string input = "")
@@ -214,26 +204,7 @@ public sealed class RabbitNode
         // The tool prints pages of possible causes. Truncate them, because the broker log has the actual cause.
         var said = (result.Output + result.Errors).Trim();
         throw new InvalidOperationException(
-            $"{what}: {said[..Math.Min(said.Length, OutputCharactersMax)]} {LogTail()}");
-    }
-
-    private async Task<bool> TryStartAsync(CancellationToken cancellationToken)
-    {
-        _process?.Dispose();
-        _process = await _thread.StartAsync(_plan.Server(), _plan.OutputPath);
-        try
-        {
-            while (!await IsReadyAsync(cancellationToken))
-            {
-                if (_process.HasExited) return false;
-                await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-            }
-            return true;
-        }
-        catch (OperationCanceledException exception)
-        {
-            throw new TimeoutException($"{Name} did not start in time. {LogTail()}", exception);
-        }
+            $"{what}: {said[..Math.Min(said.Length, OutputCharactersMax)]} {_process.ReadLogTail()}");
     }
 
     // The AMQP listener opens last during startup, so a response to the protocol header means that the node is ready.
@@ -251,11 +222,5 @@ public sealed class RabbitNode
         {
             return false;
         }
-    }
-
-    private string LogTail()
-    {
-        var log = File.Exists(_plan.LogPath) ? File.ReadAllText(_plan.LogPath) : "No log file was written.";
-        return $"End of the log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
     }
 }

@@ -13,9 +13,8 @@ internal sealed record RabbitPlan(string Folder, int NameServicePort, IReadOnlyL
         Directory.CreateDirectory(folder);
         WriteCookie(folder);
         File.WriteAllText(Path.Combine(folder, "plugins"), "[].\n");
-        var random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue));
         var ports = new HashSet<int>();
-        while (ports.Count < 2 * count + 1) ports.Add(FreePort.Take(random));
+        while (ports.Count < 2 * count + 1) ports.Add(FreePort.Take());
         var free = new Queue<int>(ports);
         var nameService = free.Dequeue();
         var password = RandomNumberGenerator.GetHexString(24, lowercase: true);

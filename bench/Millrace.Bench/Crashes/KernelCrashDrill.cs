@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Millrace.Bench.SideBySide;
+using Millrace.Engines;
 using Millrace.Harness.Load;
 
 namespace Millrace.Bench.Crashes;
@@ -133,7 +134,7 @@ internal sealed class KernelCrashDrill(
         {
             cancellationToken.ThrowIfCancellationRequested();
             _killed = kernels.FirstOrDefault(IsWorking);
-            if (_killed != 0 && Signals.kill(_killed, Signals.Kill) == 0) return time.GetTimestamp();
+            if (_killed != 0 && Signals.TrySend(_killed, Signals.Kill)) return time.GetTimestamp();
             await Task.Yield();
         }
     }

@@ -1,39 +1,17 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
+using Millrace.Engines;
 
 namespace Millrace.Bench.SideBySide;
 
-/// <summary>A server process that listens on a free loopback port and is stopped on disposal.</summary>
-internal sealed class RunningServer : IAsyncDisposable
+/// <summary>A server that listens on a free loopback port and has a temporary directory.</summary>
+internal sealed class RunningServer(string name, ProcessStartInfo start, Uri address, DirectoryInfo folder)
+    : ServerProcess(name, start, Path.Combine(start.WorkingDirectory, "server.log"))
 {
-    private const int LinesKept = 20;
-    private const int SignalTerminate = 15;
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly Process _process;
-    private readonly DirectoryInfo _folder;
-    private readonly ConcurrentQueue<string> _lines = new();
-
-    private RunningServer(string name, Process process, Uri address, DirectoryInfo folder)
-    {
-        (Name, Address, _process, _folder) = (name, address, process, folder);
-        process.OutputDataReceived += (_, line) => RecordLine(line.Data);
-        process.ErrorDataReceived += (_, line) => RecordLine(line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-    }
-
-    public string Name { get; }
-
     /// <summary>The URL to which images are posted.</summary>
-    public Uri Address { get; }
-
-    public int ProcessId => _process.Id;
+    public Uri Address => address;
 
     /// <summary>
     /// Starts Millrace, with <see cref="BenchPaths.Images"/> available through <c>local:///</c> URLs.
@@ -48,8 +26,8 @@ internal sealed class RunningServer : IAsyncDisposable
             "Millrace", program ?? paths.Service,
             port =>
             [
-                "serve", "--open", "--urls", $"http://127.0.0.1:{port}", "--data", folder.FullName,
-                "--images", paths.Images,
+                "serve", "--open", "--urls", $"http://127.0.0.1:{port}", "--images", paths.Images,
+                "--data", Path.Combine(folder.FullName, "data"),
             ],
             "/v1/images:convert?" + query, folder, cancellationToken);
     }
@@ -83,23 +61,15 @@ internal sealed class RunningServer : IAsyncDisposable
     public int[] GetProcessIds() => [.. ProcessStats.Tree(ProcessId).Select(process => process.Id)];
 
     /// <summary>Sends SIGTERM, and kills the process tree if the server does not exit in time.</summary>
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
+        if (IsRunning)
         {
-            _ = Signals.kill(_process.Id, SignalTerminate);
-            using var timeout = new CancellationTokenSource(EndTimeout);
-            try
-            {
-                await _process.WaitForExitAsync(timeout.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                _process.Kill(entireProcessTree: true);
-            }
+            Signal(Signals.Terminate);
+            await Task.WhenAny(WaitForExitAsync(), Task.Delay(StopTimeout, TimeProvider.System));
         }
-        _process.Dispose();
-        _folder.Delete(recursive: true);
+        await base.DisposeAsync();
+        folder.Delete(recursive: true);
     }
 
     private static async Task<RunningServer> StartNginxAsync(
@@ -129,7 +99,7 @@ internal sealed class RunningServer : IAsyncDisposable
 
         var nginx = await StartAsync(name, "nginx", Arguments, "/", folder, cancellationToken);
         // The port opens before the worker processes exist.
-        while (!nginx._process.HasExited && nginx.GetProcessIds().Length <= Environment.ProcessorCount)
+        while (nginx.IsRunning && nginx.GetProcessIds().Length <= Environment.ProcessorCount)
             await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
         return nginx;
     }
@@ -138,18 +108,15 @@ internal sealed class RunningServer : IAsyncDisposable
         string name, string program, Func<int, string[]> arguments, string path, DirectoryInfo folder,
         CancellationToken cancellationToken)
     {
-        var port = FreePort();
-        var start = new ProcessStartInfo(program, arguments(port))
+        var port = FreePort.Take();
+        var start = new ProcessStartInfo(program, arguments(port)) { WorkingDirectory = folder.FullName };
+        var server = new RunningServer(name, start, new Uri($"http://127.0.0.1:{port}{path}"), folder)
         {
-            WorkingDirectory = folder.FullName,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            Ports = [port],
         };
-        var address = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}{path}"));
-        var server = new RunningServer(name, Process.Start(start)!, address, folder);
         try
         {
-            await server.WaitUntilListeningAsync(port, cancellationToken);
+            await server.StartAsync(cancellationToken);
             return server;
         }
         catch
@@ -157,39 +124,5 @@ internal sealed class RunningServer : IAsyncDisposable
             await server.DisposeAsync();
             throw;
         }
-    }
-
-    private async Task WaitUntilListeningAsync(int port, CancellationToken cancellationToken)
-    {
-        using var timeout = new CancellationTokenSource(StartTimeout);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        while (true)
-        {
-            if (_process.HasExited) throw new InvalidOperationException($"{Name} exited: {string.Join('\n', _lines)}");
-            try
-            {
-                using var client = new TcpClient();
-                await client.ConnectAsync(IPAddress.Loopback, port, linked.Token);
-                return;
-            }
-            catch (SocketException)
-            {
-                await Task.Delay(PollInterval, TimeProvider.System, linked.Token);
-            }
-        }
-    }
-
-    private void RecordLine(string? line)
-    {
-        if (line is null) return;
-        _lines.Enqueue(line);
-        if (_lines.Count > LinesKept) _lines.TryDequeue(out _);
-    }
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }

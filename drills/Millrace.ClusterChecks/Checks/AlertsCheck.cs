@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Security.Cryptography;
 using Millrace.Engines;
 using Millrace.Harness.Bills;
 using Millrace.Harness.Running;
@@ -25,9 +23,8 @@ internal static class AlertsCheck
     public static async Task<Verdict> RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         var (verdict, begun) = (new Verdict("alerts"), context.Time.GetTimestamp());
-        using var thread = new EngineThread();
-        await using var billing = await StartBillingAsync(context.Region, thread, cancellationToken);
-        await using var prometheus = await StartPrometheusAsync(context, billing, thread, cancellationToken);
+        await using var billing = await StartBillingAsync(context.Region, cancellationToken);
+        await using var prometheus = await StartPrometheusAsync(context, billing, cancellationToken);
         Console.Out.WriteLine($"Prometheus at {prometheus.Address}; durations in alerts.yml are divided by {Speedup}");
         var observer = new AlertObserver(context, prometheus, verdict);
 
@@ -56,17 +53,16 @@ internal static class AlertsCheck
         return verdict;
     }
 
-    private static Task<RoleProcess> StartBillingAsync(
-        RunningRegion region, EngineThread thread, CancellationToken cancellationToken)
+    private static Task<RoleProcess> StartBillingAsync(RunningRegion region, CancellationToken cancellationToken)
     {
         var runner = new BillingRunner(
             region, RegionSettings.Files(region.Options.ObjectsPath), Path.Combine(region.Folder, "billing"),
             TimeProvider.System.GetUtcNow());
-        return RoleProcess.StartAsync(runner.Role(FreeAddress()), thread, cancellationToken);
+        return RoleProcess.StartAsync(runner.Role(FreeAddress()), cancellationToken);
     }
 
     private static async Task<PrometheusServer> StartPrometheusAsync(
-        CheckContext context, RoleProcess billing, EngineThread thread, CancellationToken cancellationToken)
+        CheckContext context, RoleProcess billing, CancellationToken cancellationToken)
     {
         var region = context.Region;
         var rules = await File.ReadAllTextAsync(
@@ -78,11 +74,8 @@ internal static class AlertsCheck
             .Append(("bill", billing.Start.Address));
         return await PrometheusServer.StartAsync(
             FreeAddress(), Path.Combine(region.Folder, "prometheus"), PrometheusServer.ScaleDurations(rules, Speedup),
-            members,
-            thread, cancellationToken);
+            members, cancellationToken);
     }
 
-    private static Uri FreeAddress() => new(string.Create(
-        CultureInfo.InvariantCulture,
-        $"http://127.0.0.1:{FreePort.Take(new Random(RandomNumberGenerator.GetInt32(int.MaxValue)))}"));
+    private static Uri FreeAddress() => new($"http://127.0.0.1:{FreePort.Take()}");
 }

@@ -20,9 +20,8 @@ internal sealed class HaProxy : IAsyncDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    private readonly EngineThread _thread = new();
     private readonly string _control;
-    private Process? _process;
+    private ServerProcess? _process;
 
     private HaProxy(X509Certificate2 certificate, string control) => (Certificate, _control) = (certificate, control);
 
@@ -42,8 +41,9 @@ internal sealed class HaProxy : IAsyncDisposable
         {
             var settings = Path.Combine(folder, "haproxy.cfg");
             await File.WriteAllTextAsync(settings, balancer.Settings(region), cancellationToken);
-            balancer._process = await balancer._thread.StartAsync(
-                new ProcessStartInfo(Program, ["-db", "-f", settings]), Path.Combine(folder, "haproxy.log"));
+            var start = new ProcessStartInfo(Program, ["-db", "-f", settings]);
+            balancer._process = new("HAProxy", start, Path.Combine(folder, "haproxy.log"));
+            await balancer._process.StartAsync(cancellationToken);
             foreach (var edge in edges) await balancer.WaitUntilReadyAsync(edge.Name, cancellationToken);
             return balancer;
         }
@@ -81,10 +81,7 @@ internal sealed class HaProxy : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        if (_process is { HasExited: false }) _process.Kill();
-        if (_process is not null) await _process.WaitForExitAsync();
-        _process?.Dispose();
-        _thread.Dispose();
+        if (_process is not null) await _process.DisposeAsync();
         Certificate.Dispose();
     }
 

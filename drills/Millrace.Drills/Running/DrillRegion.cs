@@ -91,7 +91,7 @@ internal sealed class DrillRegion : IAsyncDisposable
         {
             var server = Region.Ledger!.Server;
             return new Target(
-                "ledger", server.Host, () => server.ProcessId, server.KillAsync, _ => server.StartAsync());
+                "ledger", server.Host, () => server.ProcessId, server.KillAsync, server.StartAsync);
         }
     }
 

@@ -11,11 +11,8 @@ namespace Millrace.Harness.Hosts;
 internal sealed class WideAreaLink : IAsyncDisposable
 {
     private const string FarBridge = "far";
-    private const int StartPollsMax = 200;
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly EngineThread _thread = new();
-    private readonly List<Process> _processes = [];
+    private readonly List<ServerProcess> _processes = [];
     private readonly string _folder;
 
     private WideAreaLink(string folder) => _folder = folder;
@@ -60,13 +57,7 @@ internal sealed class WideAreaLink : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var process in _processes)
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-            process.Dispose();
-        }
-        _thread.Dispose();
+        foreach (var process in _processes) await process.DisposeAsync();
     }
 
     private static async Task<bool> TryNetemAsync(string port, EngineHost host, string delayMs)
@@ -92,24 +83,24 @@ internal sealed class WideAreaLink : IAsyncDisposable
         {
             await Shell.RunAsync($"ip tuntap add {bridge}-tap mode tap");
             await Shell.RunAsync($"ip link set {bridge}-tap master {bridge} up");
-            await StartAsync("vde_switch", "--tap", $"{bridge}-tap", "--sock", Path.Combine(_folder, bridge));
-            await WaitForSocketAsync(Path.Combine(_folder, bridge, "ctl"));
+            var sockets = Path.Combine(_folder, bridge);
+            await StartAsync(
+                ["vde_switch", "--tap", $"{bridge}-tap", "--sock", sockets], () => File.Exists($"{sockets}/ctl"));
         }
         var plugs = $"{Path.Combine(_folder, HostNetwork.Bridge)}:{Path.Combine(_folder, FarBridge)}";
-        await StartAsync("wirefilter", "--vde-plug", plugs, "--delay", delayMs);
+        await StartAsync(["wirefilter", "--vde-plug", plugs, "--delay", delayMs], isReady: () => true);
     }
 
     // The VDE programs exit at the end of their standard input, so they read from a FIFO that never ends.
-    private async Task StartAsync(params string[] command) => _processes.Add(await _thread.StartAsync(
-        new ProcessStartInfo("sh", ["-c", "exec \"$@\" 0<>console", "sh", .. command]) { WorkingDirectory = _folder },
-        Path.Combine(_folder, "vde.log")));
-
-    private async Task WaitForSocketAsync(string path)
+    private Task StartAsync(string[] command, Func<bool> isReady)
     {
-        for (var poll = 0; !File.Exists(path); poll++)
+        var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" 0<>console", "sh", .. command])
         {
-            if (poll == StartPollsMax) throw new TimeoutException($"vde_switch did not start. See {_folder}/vde.log.");
-            await Task.Delay(PollInterval, TimeProvider.System);
-        }
+            WorkingDirectory = _folder,
+        };
+        var log = Path.Combine(_folder, "vde.log");
+        var process = new ServerProcess(command[0], start, log) { IsReadyAsync = _ => Task.FromResult(isReady()) };
+        _processes.Add(process);
+        return process.StartAsync(CancellationToken.None);
     }
 }

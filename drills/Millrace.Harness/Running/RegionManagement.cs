@@ -16,14 +16,13 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly PostgresServer? _database;
-    private readonly EngineThread _thread;
     private readonly string _timeouts;
     private readonly List<RoleProcess> _replicas = [];
     private readonly HashSet<string> _plans = [];
     private readonly HttpClient _client = new() { Timeout = RequestTimeout };
 
-    private RegionManagement(PostgresServer? database, EngineThread thread, string timeouts) =>
-        (_database, _thread, _timeouts) = (database, thread, timeouts);
+    private RegionManagement(PostgresServer? database, string timeouts) =>
+        (_database, _timeouts) = (database, timeouts);
 
     public IReadOnlyList<RoleProcess> Replicas => _replicas;
 
@@ -50,19 +49,18 @@ internal sealed partial class RegionManagement : IAsyncDisposable
     /// <summary>
     /// Starts the database and then the replicas in sequence. The first replica creates the owner's token.
     /// </summary>
-    public static async Task<RegionManagement> StartAsync(
-        RegionOptions options, EngineThread thread, Random random, CancellationToken cancellationToken)
+    public static async Task<RegionManagement> StartAsync(RegionOptions options, CancellationToken cancellationToken)
     {
         var database = options.UsesSqlite ? null : await PostgresServer.StartAsync(
             Path.Combine(options.Folder, "postgres"), options.HostOf("postgres"), cancellationToken);
         var management = new RegionManagement(
-            database, thread, options.HasPackagedSettings ? "" : ";Timeout=3;Command Timeout=5");
+            database, options.HasPackagedSettings ? "" : ";Timeout=3;Command Timeout=5");
         try
         {
             for (var i = 1; i <= options.Management; i++)
             {
                 management._replicas.Add(await RoleProcess.StartAsync(
-                    management.Replica(options, i, FreePort.Take(random)), thread, cancellationToken));
+                    management.Replica(options, i, FreePort.Take()), cancellationToken));
             }
             var said = await File.ReadAllTextAsync(management._replicas[0].Start.LogPath, cancellationToken);
             management.Token = TokenText().Match(said).Value;
@@ -108,7 +106,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         for (var i = 0; i < _replicas.Count; i++)
         {
             await _replicas[i].DisposeAsync();
-            _replicas[i] = await RoleProcess.StartAsync(_replicas[i].Start, _thread, cancellationToken);
+            _replicas[i] = await RoleProcess.StartAsync(_replicas[i].Start, cancellationToken);
         }
     }
 

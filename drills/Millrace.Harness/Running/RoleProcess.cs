@@ -3,96 +3,69 @@ using Millrace.Engines;
 
 namespace Millrace.Harness.Running;
 
-/// <summary>
-/// Runs one millrace role as a child process, with its output in a log file. The process exits when this program does,
-/// even if this program is killed.
-/// </summary>
+/// <summary>One process of a region. It is ready when it logs so, and stops as it would under systemd.</summary>
 internal sealed class RoleProcess : IAsyncDisposable
 {
     private const string ReadyMark = "is ready";
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly Process _process;
+    private readonly ServerProcess _process;
+    private readonly long _earlierLogBytes;
 
-    private RoleProcess(RoleStart start, Process process) => (Start, _process) = (start, process);
+    private RoleProcess(RoleStart start)
+    {
+        Start = start;
+        _earlierLogBytes = File.Exists(start.LogPath) ? new FileInfo(start.LogPath).Length : 0;
+        var info = new ProcessStartInfo(start.Program, start.Arguments);
+        foreach (var (name, value) in start.Environment) info.Environment[name] = value;
+        _process = new(start.Name, info, start.LogPath)
+        {
+            Host = start.Host,
+            IsReadyAsync = IsReadyAsync,
+            StartTimeout = TimeSpan.FromMinutes(3),
+        };
+    }
 
     /// <summary>The start settings, retained for restarts.</summary>
     public RoleStart Start { get; }
 
     public string Name => Start.Name;
 
-    public int Id => _process.Id;
+    public int Id => _process.ProcessId;
 
-    /// <summary>Starts the process and waits until it logs that it is ready.</summary>
-    /// <exception cref="InvalidOperationException">The process exited or was not ready in time.</exception>
-    public static async Task<RoleProcess> StartAsync(
-        RoleStart start, EngineThread thread, CancellationToken cancellationToken)
+    public bool IsRunning => _process.IsRunning;
+
+    /// <inheritdoc cref="ServerProcess.StartAsync"/>
+    public static async Task<RoleProcess> StartAsync(RoleStart start, CancellationToken cancellationToken)
     {
-        var info = new ProcessStartInfo(start.Program, start.Arguments);
-        foreach (var (name, value) in start.Environment) info.Environment[name] = value;
-        var said = File.Exists(start.LogPath) ? new FileInfo(start.LogPath).Length : 0;
-        var role = new RoleProcess(start, await thread.StartAsync(start.Host.Enter(info), start.LogPath));
-        try
-        {
-            await role.WaitUntilReadyAsync(said, cancellationToken);
-            return role;
-        }
-        catch
-        {
-            await role.DisposeAsync();
-            throw;
-        }
+        var role = new RoleProcess(start);
+        await role._process.StartAsync(cancellationToken);
+        return role;
     }
 
-    /// <summary>Whether the process is running.</summary>
-    public bool IsRunning => !_process.HasExited;
-
-    /// <summary>Sends SIGSTOP.</summary>
-    public void Pause() => Signals.Send(_process, Signals.Stop);
-
-    /// <summary>Sends SIGCONT.</summary>
-    public void Resume() => Signals.Send(_process, Signals.Continue);
-
-    /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
-    public async Task KillAsync()
-    {
-        if (!_process.HasExited) Signals.Send(_process, Signals.Kill);
-        await _process.WaitForExitAsync();
-    }
+    /// <summary>Sends SIGKILL if the process is running, and waits for it to exit.</summary>
+    public Task KillAsync() => _process.KillIfRunningAsync();
 
     /// <summary>Stops the process as systemd does with the packaged unit.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> StopAsync()
     {
-        await ServiceUnit.For(Start).StopAsync(_process);
-        return _process.ExitCode;
+        if (IsRunning) await ServiceUnit.For(Start).StopAsync(Id);
+        return await _process.WaitForExitAsync();
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await StopAsync();
-        _process.Dispose();
+        if (IsRunning) await StopAsync();
+        await _process.DisposeAsync();
     }
 
-    private async Task WaitUntilReadyAsync(long said, CancellationToken cancellationToken)
-    {
-        var start = TimeProvider.System.GetTimestamp();
-        while (!IsReady(said))
-        {
-            if (_process.HasExited || TimeProvider.System.GetElapsedTime(start) > StartTimeout)
-                throw new InvalidOperationException($"{Name} did not become ready. See {Start.LogPath}.");
-            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-        }
-    }
-
-    private bool IsReady(long said)
+    private async Task<bool> IsReadyAsync(CancellationToken cancellationToken)
     {
         if (!File.Exists(Start.LogPath)) return false;
-        using var log = new FileStream(Start.LogPath, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        log.Seek(said, SeekOrigin.Begin);
-        return new StreamReader(log).ReadToEnd().Contains(ReadyMark, StringComparison.Ordinal);
+        using var log = new StreamReader(File.Open(Start.LogPath, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        log.BaseStream.Position = _earlierLogBytes;
+        return (await log.ReadToEndAsync(cancellationToken)).Contains(ReadyMark, StringComparison.Ordinal);
     }
 }
 

@@ -15,8 +15,6 @@ internal sealed class RunningRegion : IAsyncDisposable
     private const int SecretBytes = 32;
     private readonly RegionOptions _options;
     private readonly RegionEngines _engines;
-    private readonly EngineThread _thread = new();
-    private readonly Random _random = new(RandomNumberGenerator.GetInt32(int.MaxValue));
     private readonly Lock _lock = new();
 
     // The lists are replaced on restart rather than modified, so concurrent enumeration is safe.
@@ -90,7 +88,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     {
         var host = _options.HostOf(BillingName);
         var start = create(FreeAddress(host)) with { Name = BillingName, Host = host };
-        Billing = await RoleProcess.StartAsync(start, _thread, cancellationToken);
+        Billing = await RoleProcess.StartAsync(start, cancellationToken);
     }
 
     /// <summary>Restarts a role at its previous address.</summary>
@@ -100,7 +98,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     {
         await role.StopAsync();
         // If the start fails, the old process object stays in the list.
-        var again = await RoleProcess.StartAsync(start ?? role.Start, _thread, cancellationToken);
+        var again = await RoleProcess.StartAsync(start ?? role.Start, cancellationToken);
         await role.DisposeAsync();
         lock (_lock)
         {
@@ -119,13 +117,12 @@ internal sealed class RunningRegion : IAsyncDisposable
         await Task.WhenAll(RegionalRoles.Select(role => role.DisposeAsync().AsTask()));
         if (Management is not null) await Management.DisposeAsync();
         await _engines.DisposeAsync();
-        _thread.Dispose();
     }
 
     private async Task StartManagementAsync(CancellationToken cancellationToken)
     {
         if (_options.Management > 0)
-            Management = await RegionManagement.StartAsync(_options, _thread, _random, cancellationToken);
+            Management = await RegionManagement.StartAsync(_options, cancellationToken);
     }
 
     private async Task StartRolesAsync(CancellationToken cancellationToken)
@@ -134,7 +131,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         _edges = await StartAllAsync(_options.Edges, Edge, cancellationToken);
         if (WebhookReceiver is not null) _senders = await StartAllAsync(Senders, Sender, cancellationToken);
         else if (_options.HasIdleSender) _senders = await StartAllAsync(1, Sender, cancellationToken);
-        if (_options.HasPackagedSettings) Billing = await RoleProcess.StartAsync(Biller(), _thread, cancellationToken);
+        if (_options.HasPackagedSettings) Billing = await RoleProcess.StartAsync(Biller(), cancellationToken);
     }
 
     // Starts the processes concurrently. If one fails to start, the others are stopped.
@@ -142,7 +139,7 @@ internal sealed class RunningRegion : IAsyncDisposable
         int count, Func<int, RoleStart> make, CancellationToken cancellationToken)
     {
         var starts = Enumerable.Range(1, count).Select(make).ToList();
-        var starting = starts.Select(start => RoleProcess.StartAsync(start, _thread, cancellationToken)).ToList();
+        var starting = starts.Select(start => RoleProcess.StartAsync(start, cancellationToken)).ToList();
         try
         {
             return await Task.WhenAll(starting);
@@ -289,5 +286,5 @@ internal sealed class RunningRegion : IAsyncDisposable
     private static string Text(Uri address) => address.AbsoluteUri.TrimEnd('/');
 
     private Uri FreeAddress(EngineHost host) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"http://{host.Address}:{FreePort.Take(_random)}"));
+        new(string.Create(CultureInfo.InvariantCulture, $"http://{host.Address}:{FreePort.Take()}"));
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Millrace.Engines;
 
@@ -41,10 +40,9 @@ internal sealed class ServiceUnit(string text)
     }
 
     /// <summary>Sends the stop signal, waits for its recipients to exit, and kills all remaining processes.</summary>
-    public async Task StopAsync(Process main)
+    public async Task StopAsync(int main)
     {
-        if (main.HasExited) return;
-        var members = GetMembers(main.Id).ToList();
+        var members = GetMembers(main).ToList();
         var recipients = SignalsAllProcesses ? members : members[..1];
         Send(recipients, KillSignal);
         Send(recipients, Signals.Continue);
@@ -52,11 +50,10 @@ internal sealed class ServiceUnit(string text)
         while (recipients.Exists(IsRunning) && TimeProvider.System.GetElapsedTime(start) < StopTimeout)
         {
             // Processes that start during shutdown can be found only while their parent is running.
-            if (!main.HasExited) members.AddRange([.. GetMembers(main.Id).Except(members)]);
+            if (IsRunning(members[0])) members.AddRange([.. GetMembers(main).Except(members)]);
             await Task.Delay(PollInterval, TimeProvider.System);
         }
         Send(members, Signals.Kill);
-        await main.WaitForExitAsync();
     }
 
     private static IEnumerable<Member> GetMembers(int main) =>

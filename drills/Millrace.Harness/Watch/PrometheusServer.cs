@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Millrace.Engines;
 using Millrace.Harness.Running;
 
 namespace Millrace.Harness.Watch;
@@ -26,7 +25,7 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
     /// <param name="members">The processes to scrape, with their roles.</param>
     /// <exception cref="InvalidOperationException">Prometheus did not start.</exception>
     public static async Task<PrometheusServer> StartAsync(
-        Uri address, string folder, string rules, IEnumerable<(string Role, Uri Address)> members, EngineThread thread,
+        Uri address, string folder, string rules, IEnumerable<(string Role, Uri Address)> members,
         CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(folder);
@@ -41,7 +40,7 @@ internal sealed partial class PrometheusServer : IAsyncDisposable
         var start = new RoleStart(
             "prometheus", "prometheus", arguments, new Dictionary<string, string>(),
             Path.Combine(folder, "prometheus.log"), address, null);
-        return new PrometheusServer(await RoleProcess.StartAsync(start, thread, cancellationToken));
+        return new PrometheusServer(await RoleProcess.StartAsync(start, cancellationToken));
     }
 
     /// <summary>

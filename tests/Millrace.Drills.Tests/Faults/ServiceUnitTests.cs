@@ -36,7 +36,7 @@ public sealed class ServiceUnitTests
     [Theory]
     [MemberData(nameof(Units))]
     public async Task StopAsync_WithUnit_SignalsItsRecipientsAndKillsTheRest(string unit, string recipients) =>
-        Assert.Equal(recipients, await GetRecipientsAsync(new ServiceUnit(unit).StopAsync));
+        Assert.Equal(recipients, await GetRecipientsAsync(service => new ServiceUnit(unit).StopAsync(service.Id)));
 
     [Theory]
     [MemberData(nameof(Units))]

@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
-using System.Security.Cryptography;
 
 namespace Millrace.Engines.Azurite;
 
@@ -16,13 +13,10 @@ public sealed class AzuriteServer : IAsyncDisposable
     public const string AccountKey = "dGVzdGluZw==";
 
     private const string Account = "millrace";
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly EngineThread _thread = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-azurite-").FullName;
-    private readonly int _port = FreePort.Take(new Random(RandomNumberGenerator.GetInt32(int.MaxValue)));
-    private Process? _process;
+    private readonly int _port = FreePort.Take();
+    private ServerProcess? _process;
 
     /// <summary>The URL of the server, without the account name.</summary>
     public Uri Endpoint => new($"http://127.0.0.1:{_port}");
@@ -32,29 +26,20 @@ public sealed class AzuriteServer : IAsyncDisposable
         $"AccountName={Account};AccountKey={key};BlobEndpoint={endpoint}{Account}";
 
     /// <summary>Starts the server and waits until it accepts connections, which takes a few seconds.</summary>
-    public async Task StartAsync()
+    public Task StartAsync()
     {
-        var log = Path.Combine(_folder, "azurite.log");
-        _process = await _thread.StartAsync(CreateStartInfo(), log);
-        var began = TimeProvider.System.GetTimestamp();
-        while (!await IsListeningAsync())
+        _process = new("Azurite", CreateStartInfo(), Path.Combine(_folder, "azurite.log"))
         {
-            if (_process.HasExited || TimeProvider.System.GetElapsedTime(began) > StartLimit)
-                throw new InvalidOperationException($"Azurite did not start:\n{await File.ReadAllTextAsync(log)}");
-            await Task.Delay(PollInterval, TimeProvider.System);
-        }
+            Ports = [_port],
+            StartTimeout = TimeSpan.FromSeconds(90),
+        };
+        return _process.StartAsync(CancellationToken.None);
     }
 
     /// <summary>Kills the server process and waits for it to exit.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_process is { HasExited: false })
-        {
-            Signals.Send(_process, Signals.Kill);
-            await _process.WaitForExitAsync();
-        }
-        _process?.Dispose();
-        _thread.Dispose();
+        if (_process is not null) await _process.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -68,19 +53,5 @@ public sealed class AzuriteServer : IAsyncDisposable
         start.WorkingDirectory = _folder;
         start.Environment["AZURITE_ACCOUNTS"] = $"{Account}:{AccountKey}";
         return start;
-    }
-
-    private async Task<bool> IsListeningAsync()
-    {
-        using var socket = new TcpClient();
-        try
-        {
-            await socket.ConnectAsync(IPAddress.Loopback, _port);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Security.Cryptography;
 using Millrace.Engines.Swift;
 
 namespace Millrace.Engines.Minio;
@@ -16,12 +15,10 @@ public sealed class MinioServer : IAsyncDisposable
     private const string RootUser = "root";
     private const string RootPassword = "root-secret";
 
-    private readonly EngineThread _thread = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-minio-").FullName;
-    private Process? _process;
+    private ServerProcess? _process;
 
-    public Uri Endpoint { get; } =
-        new($"http://127.0.0.1:{FreePort.Take(new Random(RandomNumberGenerator.GetInt32(int.MaxValue)))}");
+    public Uri Endpoint { get; } = new($"http://127.0.0.1:{FreePort.Take()}");
 
     /// <summary>Starts the server, and creates the bucket and the user.</summary>
     /// <param name="policy">The user's only permissions, as an IAM policy document.</param>
@@ -30,9 +27,10 @@ public sealed class MinioServer : IAsyncDisposable
     {
         var file = Path.Combine(_folder, "policy.json");
         await File.WriteAllTextAsync(file, policy);
-        _process = await _thread.StartAsync(
-            CreateStartInfo("minio", ["server", "--address", Endpoint.Authority, Path.Combine(_folder, "data")]),
-            Path.Combine(_folder, "minio.log"));
+        var start = CreateStartInfo(
+            "minio", ["server", "--address", Endpoint.Authority, Path.Combine(_folder, "data")]);
+        _process = new("MinIO", start, Path.Combine(_folder, "minio.log")) { Ports = [Endpoint.Port] };
+        await _process.StartAsync(CancellationToken.None);
         await RunClientAsync("ready", "test");
         await RunClientAsync("mb", $"test/{bucket}");
         await RunClientAsync("admin", "user", "add", "test", AccessKey, SecretKey);
@@ -42,13 +40,7 @@ public sealed class MinioServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_process is { HasExited: false })
-        {
-            Signals.Send(_process, Signals.Kill);
-            await _process.WaitForExitAsync();
-        }
-        _process?.Dispose();
-        _thread.Dispose();
+        if (_process is not null) await _process.DisposeAsync();
         Directory.Delete(_folder, recursive: true);
     }
 

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
 
 namespace Millrace.Engines.Postgres;
 
@@ -10,15 +8,21 @@ namespace Millrace.Engines.Postgres;
 /// </summary>
 public sealed class PostgresPooler : IAsyncDisposable
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
-
-    private readonly EngineThread _thread = new();
     private readonly PostgresPlan _plan;
-    private readonly int _port;
-    private Process? _process;
+    private readonly int _port = FreePort.Take();
+    private readonly ServerProcess _process;
 
-    private PostgresPooler(PostgresPlan plan, int port) => (_plan, _port) = (plan, port);
+    private PostgresPooler(PostgresPlan plan)
+    {
+        _plan = plan;
+        File.WriteAllText(GetPath("pooler.users"), $"\"{PostgresPlan.User}\" \"{plan.Password}\"\n");
+        File.WriteAllText(GetPath("pooler.ini"), Settings(GetPath("pooler.users")));
+        _process = new("PgBouncer", plan.Pooler(GetPath("pooler.ini")), GetPath("pooler.log"))
+        {
+            IsReadyAsync = token => PostgresProbe.IsReadyAsync(plan.Host.Address, _port, token),
+            StartTimeout = TimeSpan.FromSeconds(20),
+        };
+    }
 
     /// <summary>Returns the connection string for a database, through the pooler.</summary>
     public string ConnectionString(string database) => string.Create(
@@ -27,49 +31,13 @@ public sealed class PostgresPooler : IAsyncDisposable
         + $"Database={database}";
 
     /// <summary>Kills the process if it is running.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (_process is { HasExited: false })
-        {
-            Signals.Send(_process, Signals.Kill);
-            await _process.WaitForExitAsync();
-        }
-        _process?.Dispose();
-        _thread.Dispose();
-    }
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
 
     internal static async Task<PostgresPooler> StartAsync(PostgresPlan plan, CancellationToken cancellationToken)
     {
-        var port = FreePort.Take(new Random(RandomNumberGenerator.GetInt32(int.MaxValue)));
-        var pooler = new PostgresPooler(plan, port);
-        try
-        {
-            await pooler.StartAsync(cancellationToken);
-            return pooler;
-        }
-        catch
-        {
-            await pooler.DisposeAsync();
-            throw;
-        }
-    }
-
-    private async Task StartAsync(CancellationToken cancellationToken)
-    {
-        var (settings, users, log) = (GetPath("pooler.ini"), GetPath("pooler.users"), GetPath("pooler.log"));
-        await File.WriteAllTextAsync(users, $"\"{PostgresPlan.User}\" \"{_plan.Password}\"\n", cancellationToken);
-        await File.WriteAllTextAsync(settings, Settings(users), cancellationToken);
-        _process = await _thread.StartAsync(_plan.Pooler(settings), log);
-        var start = TimeProvider.System.GetTimestamp();
-        while (!await PostgresProbe.IsReadyAsync(_plan.Host.Address, _port, cancellationToken))
-        {
-            if (_process.HasExited || TimeProvider.System.GetElapsedTime(start) > StartLimit)
-            {
-                throw new TimeoutException(
-                    $"PgBouncer did not start. {await File.ReadAllTextAsync(log, cancellationToken)}");
-            }
-            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-        }
+        var pooler = new PostgresPooler(plan);
+        await pooler._process.StartAsync(cancellationToken);
+        return pooler;
     }
 
     private string GetPath(string name) => Path.Combine(_plan.Folder, name);

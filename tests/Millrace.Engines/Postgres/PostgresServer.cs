@@ -10,19 +10,24 @@ namespace Millrace.Engines.Postgres;
 /// </summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
-    private const int StartsMax = 100;
-    private const int LogTailCharacters = 2_000;
-
     private readonly PostgresPlan _plan;
-    private readonly EngineThread _thread = new();
-    private Process? _process;
+    private readonly ServerProcess _process;
 
-    private PostgresServer(PostgresPlan plan) => _plan = plan;
+    private PostgresServer(PostgresPlan plan)
+    {
+        _plan = plan;
+        _process = new("PostgreSQL", plan.Server(), plan.Log)
+        {
+            IsReadyAsync = token => PostgresProbe.IsReadyAsync(plan.Host.Address, plan.Port, token),
+            StartTimeout = TimeSpan.FromMinutes(2),
+
+            // After a kill, the server does not start until all of its old child processes have exited.
+            StartsMax = 100,
+        };
+    }
 
     /// <summary>The ID of the current or most recent server process.</summary>
-    public int ProcessId => _process!.Id;
+    public int ProcessId => _process.ProcessId;
 
     /// <summary>The port that the server listens on.</summary>
     public int Port => _plan.Port;
@@ -43,21 +48,11 @@ public sealed class PostgresServer : IAsyncDisposable
     public static async Task<PostgresServer> StartAsync(
         string folder, EngineHost host, CancellationToken cancellationToken)
     {
-        var random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue));
         var password = RandomNumberGenerator.GetHexString(24, lowercase: true);
-        var server = new PostgresServer(
-            new PostgresPlan(Path.GetFullPath(folder), host, FreePort.Take(random), password));
-        try
-        {
-            await server.PrepareAsync(cancellationToken);
-            await server.StartAsync(cancellationToken);
-            return server;
-        }
-        catch
-        {
-            await server.DisposeAsync();
-            throw;
-        }
+        var server = new PostgresServer(new PostgresPlan(Path.GetFullPath(folder), host, FreePort.Take(), password));
+        await server.PrepareAsync(cancellationToken);
+        await server.StartAsync(cancellationToken);
+        return server;
     }
 
     /// <summary>Returns the connection string for a database. The database <c>postgres</c> always exists.</summary>
@@ -98,28 +93,8 @@ public sealed class PostgresServer : IAsyncDisposable
         return await RunAsync(psql, cancellationToken);
     }
 
-    /// <summary>Starts or restarts the server and waits until it is ready.</summary>
-    /// <exception cref="InvalidOperationException">The server exited during every startup attempt.</exception>
-    /// <exception cref="TimeoutException">Startup took over two minutes.</exception>
-    public async Task StartAsync(CancellationToken cancellationToken)
-    {
-        using var limit = new CancellationTokenSource(StartLimit);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        try
-        {
-            // After a kill, the server does not start until all of its old child processes have exited.
-            for (var start = 1; !await TryStartAsync(linked.Token); start++)
-            {
-                if (start == StartsMax)
-                    throw new InvalidOperationException($"PostgreSQL exited at startup. {LogTail()}");
-                await Task.Delay(PollInterval, TimeProvider.System, linked.Token);
-            }
-        }
-        catch (OperationCanceledException exception)
-        {
-            throw new TimeoutException($"PostgreSQL did not start in time. {LogTail()}", exception);
-        }
-    }
+    /// <inheritdoc cref="ServerProcess.StartAsync"/>
+    public Task StartAsync(CancellationToken cancellationToken) => _process.StartAsync(cancellationToken);
 
     /// <summary>
     /// Sends SIGKILL to the server, waits for it to exit, and then kills its child processes. The children would
@@ -128,11 +103,10 @@ public sealed class PostgresServer : IAsyncDisposable
     public async Task KillAsync()
     {
         // Stop the server first, so that it cannot start more child processes.
-        Signals.Send(_process!, Signals.Stop);
-        var parts = Signals.GetChildIds(_process!);
-        Signals.Send(_process!, Signals.Kill);
-        await _process!.WaitForExitAsync();
-        foreach (var part in parts) Signals.KillOrphan(part);
+        _process.Pause();
+        var children = ProcessTree.Children(ProcessId);
+        await _process.KillAsync();
+        foreach (var child in children) Signals.TrySend(child, Signals.Kill);
     }
 
     /// <summary>Restarts the server as a read-only standby. <c>SELECT pg_promote()</c> reverses this.</summary>
@@ -147,15 +121,14 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>Restarts the server if it is not running.</summary>
     public async Task RecoverAsync(CancellationToken cancellationToken)
     {
-        if (_process is null or { HasExited: true }) await StartAsync(cancellationToken);
+        if (!_process.IsRunning) await StartAsync(cancellationToken);
     }
 
     /// <summary>Kills the server if it is running.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_process is { HasExited: false }) await KillAsync();
-        _process?.Dispose();
-        _thread.Dispose();
+        if (_process.IsRunning) await KillAsync();
+        await _process.DisposeAsync();
     }
 
     private ProcessStartInfo Client(string program, params string[] arguments)
@@ -181,22 +154,4 @@ public sealed class PostgresServer : IAsyncDisposable
     private static async Task<string> RunAsync(ProcessStartInfo start, CancellationToken cancellationToken) =>
         (await ChildProcess.RunAsync(start, Timeout.InfiniteTimeSpan).WaitAsync(cancellationToken))
         .EnsureSuccess(start.FileName);
-
-    private async Task<bool> TryStartAsync(CancellationToken cancellationToken)
-    {
-        _process?.Dispose();
-        _process = await _thread.StartAsync(_plan.Server(), _plan.Log);
-        while (!await PostgresProbe.IsReadyAsync(_plan.Host.Address, _plan.Port, cancellationToken))
-        {
-            if (_process.HasExited) return false;
-            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
-        }
-        return true;
-    }
-
-    private string LogTail()
-    {
-        var log = File.Exists(_plan.Log) ? File.ReadAllText(_plan.Log) : "No log file was written.";
-        return $"End of the log:\n{log[^Math.Min(log.Length, LogTailCharacters)..]}";
-    }
 }

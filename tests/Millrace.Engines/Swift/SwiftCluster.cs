@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
 
 namespace Millrace.Engines.Swift;
 
@@ -17,22 +16,19 @@ public sealed class SwiftCluster : IAsyncDisposable
     public const string SecretKey = "testing";
 
     private const int PortsEach = 10;
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
 
-    private readonly EngineThread _thread = new();
     private readonly string _folder;
     private readonly string _pythonPath = SwiftPackage.PythonPath();
     private readonly int _port;
     private readonly EngineHost _host;
     private readonly IReadOnlyList<EngineHost> _nodeHosts;
-    private readonly SwiftServer _cache;
+    private readonly ServerProcess _cache;
 
     private SwiftCluster(string folder, EngineHost host, IReadOnlyList<EngineHost> nodeHosts)
     {
         (_host, _nodeHosts) = (host, nodeHosts);
         var nodes = nodeHosts.Count;
-        (_folder, _port) = (folder, FreePort.TakeRange(
-            new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), (nodes + 1) * PortsEach));
+        (_folder, _port) = (folder, FreePort.TakeRange((nodes + 1) * PortsEach));
         Directory.CreateDirectory(Path.Combine(folder, "log"));
         _cache = Server("memcached", Cache(), host, [_port + 1]);
         Proxy = Server("proxy", Script("proxy"), host, [_port]);
@@ -43,17 +39,17 @@ public sealed class SwiftCluster : IAsyncDisposable
     public Uri Endpoint => new($"http://{_host.Address}:{_port}");
 
     /// <summary>The proxy server, which handles all client requests.</summary>
-    public SwiftServer Proxy { get; }
+    public ServerProcess Proxy { get; }
 
     /// <summary>The storage nodes.</summary>
-    public IReadOnlyList<SwiftServer> Nodes { get; }
+    public IReadOnlyList<ServerProcess> Nodes { get; }
 
     /// <summary>Starts a cluster and waits until it is ready. Three nodes take about 5 seconds on two cores.</summary>
     /// <param name="folder">The directory for this cluster's data and logs. Created if missing.</param>
     /// <param name="nodes">The number of storage nodes, from 1 to 9. Every node stores every object.</param>
     /// <param name="cancellationToken">Cancels the wait and kills the started processes.</param>
     /// <exception cref="FileNotFoundException">Swift is not installed. The message has the install command.</exception>
-    /// <exception cref="TimeoutException">Startup took over a minute. The message has the end of the log.</exception>
+    /// <exception cref="TimeoutException">A step took over a minute. The message has the end of the log.</exception>
     public static Task<SwiftCluster> StartAsync(string folder, int nodes, CancellationToken cancellationToken) =>
         StartAsync(folder, EngineHost.Loopback, EngineHost.Here(nodes), cancellationToken);
 
@@ -66,9 +62,7 @@ public sealed class SwiftCluster : IAsyncDisposable
         var cluster = new SwiftCluster(Path.GetFullPath(folder), proxy, nodes);
         try
         {
-            using var limit = new CancellationTokenSource(StartLimit);
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-            await cluster.StartAllAsync(linked.Token);
+            await cluster.StartAllAsync(cancellationToken);
             return cluster;
         }
         catch
@@ -82,45 +76,41 @@ public sealed class SwiftCluster : IAsyncDisposable
     /// Resumes or restarts all nodes and restarts the proxy. Without a restart, the proxy would avoid recently failed
     /// nodes for a few seconds, and the next injected fault would leave two nodes unavailable.
     /// </summary>
-    /// <exception cref="TimeoutException">Recovery took over a minute. The message has the end of the log.</exception>
+    /// <exception cref="TimeoutException">A start took over a minute. The message has the end of the log.</exception>
     public async Task RecoverAsync()
     {
-        using var limit = new CancellationTokenSource(StartLimit);
-        foreach (var node in Nodes) await node.RecoverAsync(limit.Token);
+        foreach (var node in Nodes)
+        {
+            if (node.IsRunning) node.Resume();
+            else await node.StartAsync(CancellationToken.None);
+        }
         await Proxy.KillIfRunningAsync();
-        await Proxy.StartAsync(limit.Token);
+        await Proxy.StartAsync(CancellationToken.None);
     }
 
     /// <summary>Kills all processes of the cluster and waits for them to exit.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var server in Nodes.Append(Proxy).Append(_cache))
-        {
-            await server.KillIfRunningAsync();
-        }
-        _thread.Dispose();
+        foreach (var server in Nodes.Append(Proxy).Append(_cache)) await server.DisposeAsync();
     }
 
     private async Task StartAllAsync(CancellationToken cancellationToken)
     {
         var init = Script(
             "init", [Number(_port), _host.Address, .. _nodeHosts.Select(node => node.Address)]);
-        using var process = await _thread.StartAsync(init, Log("init"));
-        await process.WaitForExitAsync(cancellationToken);
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException("Could not build the Swift rings: " + File.ReadAllText(Log("init")));
+        (await ChildProcess.RunAsync(init)).EnsureSuccess("Building the Swift rings");
         await Task.WhenAll(Nodes.Append(Proxy).Append(_cache).Select(server => server.StartAsync(cancellationToken)));
     }
 
-    private SwiftServer Node(int number)
+    private ServerProcess Node(int number)
     {
         var first = _port + PortsEach * number;
         var host = _nodeHosts[number - 1];
         return Server($"node{number}", Script("node", Number(number)), host, [first, first + 1, first + 2]);
     }
 
-    private SwiftServer Server(string name, ProcessStartInfo start, EngineHost host, int[] ports) =>
-        new(start, host, ports, Log(name), _thread);
+    private ServerProcess Server(string name, ProcessStartInfo start, EngineHost host, int[] ports) =>
+        new($"Swift's {name}", start, Path.Combine(_folder, "log", name + ".log")) { Host = host, Ports = ports };
 
     private ProcessStartInfo Script(string verb, params string[] arguments)
     {
@@ -150,8 +140,6 @@ public sealed class SwiftCluster : IAsyncDisposable
         if (Environment.UserName == "root") start.ArgumentList.Add("root");
         return start;
     }
-
-    private string Log(string name) => Path.Combine(_folder, "log", name + ".log");
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -23,7 +23,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
         for (var i = 0; i < 3; i++)
         {
             await server.KillAsync();
-            await server.StartAsync();
+            await server.StartAsync(TestContext.Current.CancellationToken);
             await history.Batches.Take(2).Select(both.PutAsync).WhenAllAsync();
         }
         await putting;
@@ -82,7 +82,7 @@ public sealed class DynaliteFaultTests(SharedDynalite dynalite)
         }
         finally
         {
-            await server.StartAsync();
+            await server.StartAsync(TestContext.Current.CancellationToken);
         }
         foreach (var batch in history.Batches) await both.PutAsync(batch);
 

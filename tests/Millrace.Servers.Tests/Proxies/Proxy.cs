@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Millrace.Engines;
 using Millrace.Testing;
@@ -27,7 +26,7 @@ internal sealed class Proxy : IAsyncDisposable
 
     private Proxy(ProxySample sample, Upstream upstream)
     {
-        var port = FreePort.TakeRange(new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), 2);
+        var port = FreePort.TakeRange(2);
         (_sample, Upstream) = (sample, upstream);
         _installer = new SampleInstaller(_folder, port, port + 1, upstream.Authority);
         var scheme = sample is ProxySample.CachingNginx or ProxySample.CachingVarnish ? "http" : "https";

@@ -22,9 +22,8 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly string[] LostSessionEvents = ["3041", "3043", "3048", "3049"];
 
-    private readonly EngineThread _thread = new();
     private readonly List<Task<RoleProcess>> _starts = [];
-    private int _port = FreePort.TakeRange(new Random(Environment.ProcessId), (2 * EdgeCount) + WorkerCount);
+    private int _port = FreePort.TakeRange((2 * EdgeCount) + WorkerCount);
 
     public IReadOnlyList<RoleProcess> Edges { get; private set; } = [];
 
@@ -35,7 +34,7 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
     {
         var starts = Enumerable.Range(1, EdgeCount).Select(CreateEdge)
             .Concat(Enumerable.Range(1, WorkerCount).Select(CreateWorker));
-        _starts.AddRange(starts.Select(start => RoleProcess.StartAsync(start, _thread, cancellationToken)));
+        _starts.AddRange(starts.Select(start => RoleProcess.StartAsync(start, cancellationToken)));
         var roles = await Task.WhenAll(_starts);
         (Edges, Workers) = (roles[..EdgeCount], roles[EdgeCount..]);
         foreach (var edge in Edges) await WaitForTenantsAsync(edge, cancellationToken);
@@ -52,7 +51,6 @@ internal sealed class FleetRoles(RunningRegion region, StandInKernel kernel) : I
             await using var role = await start;
             await role.KillAsync();
         }
-        _thread.Dispose();
     }
 
     private static async Task WaitForTenantsAsync(RoleProcess edge, CancellationToken cancellationToken)

@@ -17,7 +17,6 @@ internal sealed class DataPlane(EngineHost host, RegionOptions shared) : IAsyncD
     private const int InternalPort = 9000;
     private const int WorkerPort = 9100;
 
-    private readonly EngineThread _thread = new();
     private readonly string _folder = Path.Combine(shared.Folder, host.Name);
     private readonly Dictionary<string, RoleProcess> _running = [];
     private List<RoleStart> _roles = [];
@@ -73,7 +72,7 @@ internal sealed class DataPlane(EngineHost host, RegionOptions shared) : IAsyncD
     public Task StartRolesAsync(CancellationToken cancellationToken) => Task.WhenAll(
         _roles.Where(role => !_running.ContainsKey(role.Name)).ToList().Select(async role =>
         {
-            var process = await RoleProcess.StartAsync(role, _thread, cancellationToken);
+            var process = await RoleProcess.StartAsync(role, cancellationToken);
             lock (_running) _running.Add(role.Name, process);
         }));
 
@@ -115,7 +114,6 @@ internal sealed class DataPlane(EngineHost host, RegionOptions shared) : IAsyncD
         foreach (var role in _running.Values) await role.KillAsync();
         await StopRolesAsync();
         await Engines.DisposeAsync();
-        _thread.Dispose();
     }
 
     private RoleStart CreateEdge(int number, string management)

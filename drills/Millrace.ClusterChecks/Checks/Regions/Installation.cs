@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Millrace.Engines;
 using Millrace.Harness.Hosts;
@@ -16,7 +15,6 @@ internal sealed class Installation : IAsyncDisposable
     public static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(80);
 
     private const string ManagementHost = "management";
-    private readonly EngineThread _thread = new();
     private readonly HostNetwork _network;
     private RegionManagement? _management;
     private WideAreaLink? _link;
@@ -79,7 +77,6 @@ internal sealed class Installation : IAsyncDisposable
         if (_management is not null) await _management.DisposeAsync();
         if (_link is not null) await _link.DisposeAsync();
         await _network.DisposeAsync();
-        _thread.Dispose();
     }
 
     private string TokenPath => Path.Combine(Options.Folder, "owner.token");
@@ -104,8 +101,7 @@ internal sealed class Installation : IAsyncDisposable
             HostOf = _ => _network.GetHost(ManagementHost),
             ManagementArguments = ["--settings", settings],
         };
-        _management = await RegionManagement.StartAsync(
-            options, _thread, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), cancellationToken);
+        _management = await RegionManagement.StartAsync(options, cancellationToken);
         ShippedSettings.WriteSecret(TokenPath, _management.Token);
     }
 
