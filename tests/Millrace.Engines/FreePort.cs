@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 namespace Millrace.Engines;
 
 /// <summary>Finds TCP ports that are not in use.</summary>
-internal static class FreePort
+public static class FreePort
 {
     // The range is below the ephemeral port range. Otherwise a client that connects to a stopped engine could be
     // assigned the engine's own port and still occupy it when the engine restarts.

@@ -6,6 +6,7 @@ namespace Millrace.Engines;
 public static class ProcessTree
 {
     private const int StateField = 3;
+    private const int ParentField = 4;
     private const int FirstCpuTimeField = 14;
     private const int CpuTimeFields = 4;
     private const int StartTimeField = 22;
@@ -31,6 +32,19 @@ public static class ProcessTree
             return [];
         }
     }
+
+    /// <summary>
+    /// Returns the running children, oldest first. Unlike <see cref="Children"/>, this reads all processes, and misses
+    /// none while others exit.
+    /// </summary>
+    public static IReadOnlyList<int> GetRunningChildren(int parent) =>
+    [
+        .. Directory.EnumerateDirectories("/proc")
+            .Select(path => int.TryParse(Path.GetFileName(path), CultureInfo.InvariantCulture, out var id) ? id : 0)
+            .Where(id => id > 0 && ParseNumber(ReadStat(id, ParentField)) == parent)
+            .OrderBy(id => ParseNumber(GetStartTicks(id)))
+            .Where(IsRunning),
+    ];
 
     /// <summary>Returns whether the process exists and is not a zombie.</summary>
     public static bool IsRunning(int id) => ReadStat(id, StateField) is not ("" or "Z");

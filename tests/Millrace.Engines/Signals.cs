@@ -3,9 +3,11 @@ using System.Runtime.InteropServices;
 namespace Millrace.Engines;
 
 /// <summary>Sends POSIX signals to individual processes.</summary>
-internal static partial class Signals
+public static partial class Signals
 {
+    public const int HangUp = 1;
     public const int Interrupt = 2;
+    public const int Abort = 6;
     public const int Kill = 9;
     public const int Terminate = 15;
     public const int Continue = 18;

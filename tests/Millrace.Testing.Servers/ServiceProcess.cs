@@ -1,11 +1,9 @@
-using System.Text.RegularExpressions;
-
 namespace Millrace.Testing.Servers;
 
 /// <summary>
 /// A <c>millrace serve</c> process, for tests of signals, restarts, environment variables, output and metrics.
 /// </summary>
-internal sealed partial class ServiceProcess : Service
+internal sealed class ServiceProcess : Service
 {
     private ServiceProcess(IReadOnlyList<string> arguments, string settings, (string, string)[] environment)
         : base(settings) => Process = MillraceProcess.Start([.. Arguments(Data), .. arguments], environment);
@@ -13,7 +11,7 @@ internal sealed partial class ServiceProcess : Service
     public MillraceProcess Process { get; private set; }
 
     public static IReadOnlyList<string> Arguments(TemporaryDirectory data) =>
-        ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--open"];
+        MillraceProcess.ServeArguments(data.Path, "--open");
 
     public static Task<ServiceProcess> LaunchAsync(
         string settings = "{}", params (string Name, string Value)[] environment) =>
@@ -49,22 +47,12 @@ internal sealed partial class ServiceProcess : Service
         Client = await CreateClientAsync();
     }
 
-    /// <summary>Waits until a server is ready, and returns a client without an API key.</summary>
-    public static async Task<HttpClient> ConnectAsync(MillraceProcess server)
+    protected override async Task<HttpClient> CreateClientAsync()
     {
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.EndsWith('\n'),
-            "the server is ready");
-        var match = ReadyLine().Match(server.OutputText);
-        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
-        server.GetKernels();
-        return new HttpClient { BaseAddress = new Uri(match.Groups[1].Value), Timeout = Wait.DefaultTimeout };
+        var client = await Process.ConnectAsync();
+        Assert.Matches($"^millrace is ready: curl .* '{Process.Url}/v1/images:convert", Process.OutputText);
+        return client;
     }
 
-    protected override Task<HttpClient> CreateClientAsync() => ConnectAsync(Process);
-
     protected override ValueTask StopAsync() => Process.DisposeAsync();
-
-    [GeneratedRegex(@"^millrace is ready: curl .* '(http://127\.0\.0\.1:\d+)/v1/images:convert")]
-    private static partial Regex ReadyLine();
 }

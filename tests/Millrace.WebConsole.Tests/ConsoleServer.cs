@@ -1,13 +1,13 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.WebConsole.Tests;
 
 /// <summary>A <c>millrace</c> process that serves the console on a free port.</summary>
-public sealed partial class ConsoleServer : IAsyncDisposable
+public sealed class ConsoleServer : IAsyncDisposable
 {
     private static readonly string[] AllScopes = ["convert", "jobs", "usage", "account"];
 
@@ -19,7 +19,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
         (_process, DataPath, _ownedData) = (process, dataPath, ownedData);
 
     /// <summary>The public URL, with a trailing slash.</summary>
-    public Uri Url { get; private set; } = null!;
+    public Uri Url => new(_process.Url);
 
     public Uri AdminUrl => Path.Combine(DataPath, "management.url") is var file && File.Exists(file)
         ? new Uri(File.ReadAllText(file).Trim())
@@ -42,7 +42,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     {
         var data = new TemporaryDirectory();
         var process = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, .. arguments],
+            MillraceProcess.ServeArguments(data.Path, arguments),
             ("WebConsole__RecheckInterval", "00:00:01"), ("Proxies__Trusted__0", "127.0.0.1"),
             ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"),
             ("Limits__AllowVideo", "true"), ("Management__Store__BudgetInterval", "00:00:01"),
@@ -97,7 +97,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Starts a shutdown, and waits until the readiness check fails.</summary>
     public async Task BeginDrainAsync()
     {
-        Processes.Send(ProcessId, Processes.Terminate);
+        _process.Signal(Signals.Terminate);
         using var client = CreateClient();
         await Wait.UntilAsync(
             async () =>
@@ -111,7 +111,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     /// <summary>Shuts the process down gracefully and asserts that it succeeds.</summary>
     public async Task StopAsync()
     {
-        Processes.Send(ProcessId, Processes.Terminate);
+        _process.Signal(Signals.Terminate);
         Assert.Equal(0, await _process.WaitForExitAsync());
     }
 
@@ -125,10 +125,7 @@ public sealed partial class ConsoleServer : IAsyncDisposable
     {
         try
         {
-            await Wait.UntilAsync(() => _process.HasExited || Output.EndsWith('\n'), "the server is ready");
-            var address = Address().Match(Output);
-            Assert.True(address.Success, $"Unexpected output: {Output} {Log}");
-            Url = new Uri(address.Value);
+            await _process.WaitUntilReadyAsync();
             return this;
         }
         catch
@@ -137,9 +134,6 @@ public sealed partial class ConsoleServer : IAsyncDisposable
             throw;
         }
     }
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex Address();
 }
 
 /// <summary>A tenant and one of its API keys.</summary>

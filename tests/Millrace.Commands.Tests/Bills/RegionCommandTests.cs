@@ -71,11 +71,8 @@ public sealed class RegionCommandTests : IDisposable
         using var s3 = new AmazonS3Client(
             credentials, new AmazonS3Config { ServiceURL = store.AbsoluteUri, ForcePathStyle = true });
         await using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", _data.Path, "--kernels", "1"]);
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.EndsWith('\n'),
-            "the server is ready");
+        await using var server = MillraceProcess.Serve(_data.Path, "--kernels", "1");
+        await server.WaitUntilReadyAsync();
         foreach (var (name, count) in new[] { ("eu", 100), ("us", 82) })
         {
             await s3.PutBucketAsync($"usage-{name}", Cancel);

@@ -164,7 +164,7 @@ public sealed partial class DirectoryScanTests : IDisposable
         await using var process = MillraceProcess.Start(GetArguments(command));
         await Wait.UntilAsync(() => fcntl(file, GetLease, 0) != WriteLease, "the scan opens the file");
 
-        Processes.Send(process.Id, Processes.Terminate);
+        process.Signal(Signals.Terminate);
 
         Assert.Equal(1, await process.WaitForExitAsync());
         Assert.Contains("Interrupted", process.Errors);

@@ -49,8 +49,8 @@ public sealed partial class CertificateExpiryTests : IDisposable
     {
         await using var server = MillraceProcess.Start(
             ServiceProcess.Arguments(_folder), ("Edge__Internal__ClientAuthority", WritePem("authority", days)));
-        await Wait.UntilAsync(() => server.HasExited || Address().IsMatch(server.OutputText), "the server is ready");
-        var address = Address().Match(server.OutputText).Value;
+        await server.WaitUntilReadyAsync();
+        var address = server.Url;
         WritePem("authority", 400);
         using var client = new HttpClient();
 
@@ -80,9 +80,6 @@ public sealed partial class CertificateExpiryTests : IDisposable
         return new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(now.AddYears(-1), now.AddDays(days));
     }
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+(?=\D)")]
-    private static partial Regex Address();
 
     [GeneratedRegex(@"millrace_certificate_remaining_seconds\{.*setting=""Edge:Internal:ClientAuthority"".*\} (\S+)")]
     private static partial Regex Remaining();

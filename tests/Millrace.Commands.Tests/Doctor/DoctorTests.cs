@@ -31,8 +31,8 @@ public sealed class DoctorTests
         data.Write("millrace.json", """
             {"Pictures": {"Dialects": [{"Name": "cloudflare", "BaseUrl": "original:///", "Sizes": ["9"]}]}}
             """u8.ToArray());
-        await using var server = MillraceProcess.Start(ServiceProcess.Arguments(data).SkipLast(1));
-        using var client = await KeyedClient.ConnectAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path);
+        using var client = await server.ConnectWithKeyAsync();
         using var mount = new StringContent(
             """{"dialects": [{"name": "nextjs", "baseUrl": "original:///", "plainSources": true}]}""", Encoding.UTF8,
             "application/json");

@@ -16,7 +16,7 @@ public sealed partial class MultipleRegionsTests
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", admin.Folder["m.db"]]);
         await Wait.UntilAsync(() => manage.HasExited || Token().IsMatch(manage.OutputText), "the token is printed");
-        var url = Address().Match(manage.OutputText).Value;
+        var url = manage.Url;
         var page = string.Join('\n', Documents.Blocks("operate/multiple-regions.md", "sh"));
 
         var (exitCode, errors) = await admin.RunAsync($$"""
@@ -62,9 +62,6 @@ public sealed partial class MultipleRegionsTests
 
     [GeneratedRegex(@"mo_[\w-]{43}")]
     private static partial Regex Token();
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex Address();
 
     [GeneratedRegex(@"--feed-secret-file /etc/millrace/([a-z.]+)")]
     private static partial Regex FeedFile();

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text.Json;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -113,7 +114,7 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
             await Wait.UntilAsync(
                 () => Directory.Exists(_folder["out"]) && Directory.GetFiles(_folder["out"]).Length > 5,
                 "some results are written");
-            Processes.Send(stopped.Id, Processes.Terminate);
+            stopped.Signal(Signals.Terminate);
             Assert.Equal(1, await stopped.WaitForExitAsync());
             Assert.Contains("Run the same command again to resume", stopped.Errors, StringComparison.Ordinal);
         }

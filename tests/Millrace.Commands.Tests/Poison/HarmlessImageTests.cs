@@ -1,3 +1,4 @@
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -6,7 +7,6 @@ namespace Millrace.Commands.Tests.Poison;
 /// <summary>Routine events must not fail a photo that is being converted to several widths, as for a srcset.</summary>
 public sealed class HarmlessImageTests
 {
-    private const int Interrupt = 2;
     private const int Stop = 19;
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
 
@@ -17,8 +17,8 @@ public sealed class HarmlessImageTests
         var (responses, _) = await StartSrcsetAsync(service);
 
         foreach (var kernel in service.Process.GetKernels())
-            Assert.True(Processes.Send(kernel, Processes.Terminate) && Processes.Send(kernel, Interrupt));
-        Assert.True(Processes.Send(service.Process.Id, Processes.Terminate));
+            Assert.True(Signals.TrySend(kernel, Signals.Terminate) && Signals.TrySend(kernel, Signals.Interrupt));
+        service.Process.Signal(Signals.Terminate);
 
         await responses;
         Assert.Equal(0, await service.Process.WaitForExitAsync());
@@ -28,7 +28,7 @@ public sealed class HarmlessImageTests
     }
 
     [Theory]
-    [InlineData(Processes.Kill)]
+    [InlineData(Signals.Kill)]
     [InlineData(Stop)]
     public async Task Photo_WhenTwoBusyKernelsGetSignal_IsServed(int signal)
     {
@@ -36,7 +36,7 @@ public sealed class HarmlessImageTests
             """{ "Worker": { "Pool": { "ConversionTimeout": "00:00:05" } } }""");
         var (responses, busy) = await StartSrcsetAsync(service);
 
-        Assert.All(busy, kernel => Assert.True(Processes.Send(kernel, signal)));
+        Assert.All(busy, kernel => Assert.True(Signals.TrySend(kernel, signal)));
 
         await responses;
         await service.ConvertToBytesAsync(Photo);
@@ -69,12 +69,12 @@ public sealed class HarmlessImageTests
 
         // Until an image has been converted once, its requests run one at a time.
         await service.ConvertToBytesAsync(Photo);
-        var idle = kernels.ToDictionary(kernel => kernel, Processes.CpuTicks);
+        var idle = kernels.ToDictionary(kernel => kernel, ProcessTree.GetCpuTicks);
         var responses = Task.WhenAll(Enumerable.Range(700, 2)
             .Select(width => service.ConvertToBytesAsync(Photo, $"width={width}&format=avif&effort=3")));
         await Wait.UntilAsync(() => GetBusy().Length >= 2, "two kernels are busy");
         return (responses, GetBusy());
 
-        int[] GetBusy() => [.. kernels.Where(kernel => Processes.CpuTicks(kernel) > idle[kernel] + 3)];
+        int[] GetBusy() => [.. kernels.Where(kernel => ProcessTree.GetCpuTicks(kernel) > idle[kernel] + 3)];
     }
 }

@@ -1,12 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.Regions;
 
 /// <summary>Runs the commands for regions against a management process.</summary>
-public sealed partial class RegionsCommandTests : IAsyncLifetime, IDisposable
+public sealed class RegionsCommandTests : IAsyncLifetime, IDisposable
 {
     private const string Owner = "the-owner-token-of-this-test";
 
@@ -21,15 +20,14 @@ public sealed partial class RegionsCommandTests : IAsyncLifetime, IDisposable
 
     public async ValueTask InitializeAsync()
     {
-        var manage = _manage = MillraceProcess.Start(
+        _manage = MillraceProcess.Start(
             [
                 "manage", "--urls", "http://127.0.0.1:0", "--database", _data["m.db"],
                 "--secret-file", Write("shared", "the-secret-that-management-accepts"),
             ],
             ("Management__Callers__OwnerFile", Write("owner", Owner)));
-        await Wait.UntilAsync(() => manage.HasExited || Address().IsMatch(manage.OutputText), "management is ready");
-        Assert.False(manage.HasExited, manage.Errors);
-        _url = Address().Match(manage.OutputText).Groups[1].Value;
+        await _manage.WaitUntilReadyAsync();
+        _url = _manage.Url;
     }
 
     public ValueTask DisposeAsync() => _manage?.DisposeAsync() ?? ValueTask.CompletedTask;
@@ -116,7 +114,4 @@ public sealed partial class RegionsCommandTests : IAsyncLifetime, IDisposable
             [.. arguments, "--management", _url], null, ("MILLRACE_TOKEN", Owner));
         return (code, Encoding.UTF8.GetString(output), errors);
     }
-
-    [GeneratedRegex(@"(http://127\.0\.0\.1:\d+)\D")]
-    private static partial Regex Address();
 }

@@ -8,7 +8,6 @@ using Millrace.Engines.Swift;
 using Millrace.Originals;
 using Millrace.Storage.Files;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Commands.Tests.StoredOriginals;
 
@@ -57,7 +56,7 @@ internal sealed class ModelWorld : IAsyncDisposable
 
         // A sweep would evict the trash at a random moment while the disk is low.
         _server = Start(serve, ("Edge__Originals__SweepInterval", "1.00:00:00"));
-        _http = await ServiceProcess.ConnectAsync(_server);
+        _http = await _server.ConnectAsync();
         Originals = new MillraceClient(new() { BaseUrl = _http.BaseAddress }, _http).Originals;
     }
 

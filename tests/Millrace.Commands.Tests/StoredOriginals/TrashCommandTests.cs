@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.StoredOriginals;
@@ -56,7 +57,7 @@ public sealed class TrashCommandTests(ShopServer server) : IDisposable
         await Wait.UntilAsync(
             async () => (await _shop.Originals.Trash.GetStatusAsync(Cancel)).Count > 0, "an original is deleted");
 
-        Processes.Send(import.Id, Processes.Terminate);
+        import.Signal(Signals.Terminate);
 
         Assert.Equal(1, await import.WaitForExitAsync());
         await Shop.UndoAsync(import.Errors);

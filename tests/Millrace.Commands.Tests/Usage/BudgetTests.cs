@@ -1,7 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Commands.Tests.Usage;
 
@@ -18,9 +17,9 @@ public sealed class BudgetTests
         using var data = new TemporaryDirectory();
         await using var receiver = await EventReceiver.OpenAsync((_, _, _) => Task.CompletedTask);
         await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"],
+            MillraceProcess.ServeArguments(data.Path, "--kernels", "1"),
             ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"));
-        using var client = await KeyedClient.ConnectAsync(server);
+        using var client = await server.ConnectWithKeyAsync();
         await RunAsync("pictures change first --unsigned");
         await RunAsync($"endpoints put first app {receiver.Address} --types {string.Join(',', Events)}");
         await RunAsync("budget put first 2");

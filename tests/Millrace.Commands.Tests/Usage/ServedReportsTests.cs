@@ -2,7 +2,6 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Commands.Tests.Usage;
 
@@ -27,9 +26,8 @@ public sealed class ServedReportsTests
         using var data = new TemporaryDirectory();
         data.Write("millrace.json", Encoding.UTF8.GetBytes(Settings));
         data.Write("plan.json", Encoding.UTF8.GetBytes(Plan));
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
-        using var client = await KeyedClient.ConnectAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path, "--kernels", "1");
+        using var client = await server.ConnectWithKeyAsync();
         var put = await MillraceProcess.RunAsync(["plans", "put", "standard", data["plan.json"], "--data", data.Path]);
         Assert.True(put.ExitCode == 0, put.Errors);
         var image = TestFiles.Photo(TestFiles.Photos[0]);

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Millrace.Servers.Tests.Imgproxy;
+using Millrace.Engines;
 using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Clients;
@@ -17,7 +17,7 @@ public sealed class MiddlewareLoginTests
     public async Task Source_ThatRedirectsMillrace_IsLoggedAsALoginOnlyIfItMayBeOne(
         string target, int status, bool namesLogin)
     {
-        var address = $"http://127.0.0.1:{ImgproxyProcess.FindFreePort()}";
+        var address = $"http://127.0.0.1:{FreePort.Take()}";
         await using var millrace = await Service.StartAsync(["--kernels", "1"], $$"""
             { "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] },
               "Pictures": { "Dialects": [{ "Name": "imagesharp", "PathPrefix": "/media", "AllowUnsigned": true,

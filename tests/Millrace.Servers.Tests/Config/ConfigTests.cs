@@ -171,9 +171,7 @@ public sealed partial class ConfigTests
 
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", data["m.db"], "--settings", file]);
-        await Wait.UntilAsync(
-            () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal),
-            "the server is ready");
+        await manage.WaitUntilReadyAsync();
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(["config", "check", "--settings", file]);
 
         Assert.False(manage.HasExited, manage.Errors);

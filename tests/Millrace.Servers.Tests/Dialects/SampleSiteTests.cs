@@ -1,7 +1,6 @@
 using System.Text.Json;
 using ImageMagick;
 using Millrace.Engines;
-using Millrace.Servers.Tests.Imgproxy;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -15,7 +14,7 @@ public sealed class SampleSiteTests
     [Fact]
     public async Task Pages_ShowTheirImagesInChromium_AndAreStillServedWithoutMillrace()
     {
-        var address = $"http://127.0.0.1:{ImgproxyProcess.FindFreePort()}";
+        var address = $"http://127.0.0.1:{FreePort.Take()}";
         var settings = await File.ReadAllTextAsync(
             Path.Combine(TestFiles.Root, Settings), TestContext.Current.CancellationToken);
         await using var browser = new ChildProcess(

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Hosts;
@@ -7,8 +8,6 @@ namespace Millrace.Servers.Tests.Hosts;
 /// <summary>Tests a server on a machine with low limits, foreign files and changing directories.</summary>
 public sealed class MachineTests : IAsyncDisposable
 {
-    private const int HangUp = 1;
-
     private readonly UntidyHost _host = new();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -23,7 +22,7 @@ public sealed class MachineTests : IAsyncDisposable
         await Parallel.ForAsync(0, 6000, Cancel, async (_, _) => Assert.Equal(200, await _host.GetStatusAsync()));
 
         Assert.Matches(@"\nmillrace_log_dropped_total\S* [1-9]", await _host.Client.GetStringAsync("/metrics", Cancel));
-        Processes.Send(_host.Process.Id, HangUp);
+        _host.Process.Signal(Signals.HangUp);
         Assert.Equal(0, await _host.Process.WaitForExitAsync());
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Hosts;
@@ -95,7 +96,7 @@ public sealed class NetworkTests : IAsyncDisposable
     public async Task UrlOfKilledServer_DoesNotReceiveTheToken()
     {
         await _host.StartAsync(flags: "--urls http://127.0.0.1:0");
-        Processes.Send(_host.Process.Id, Processes.Kill);
+        _host.Process.Signal(Signals.Kill);
         await _host.Process.WaitForExitAsync();
         using var other = new RawServer(stream => RawServer.RespondAsync(stream, """{"items":[]}"""u8.ToArray()));
         _host.Files.Write("data/management.url", Encoding.ASCII.GetBytes("http://" + other.Authority));

@@ -1,5 +1,4 @@
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Hosts;
 
@@ -29,7 +28,7 @@ internal sealed class UntidyHost : IAsyncDisposable
     public async Task StartAsync(string script = "", string flags = Flags)
     {
         Start(script, flags);
-        Client = await ServiceProcess.ConnectAsync(Process);
+        Client = await Process.ConnectAsync();
     }
 
     public async Task<int> GetStatusAsync(string url = Photo)

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ImageMagick;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Imgproxy;
@@ -22,7 +23,7 @@ public sealed class DeploymentTests
     {
         using var storage = new TemporaryDirectory();
         var environment = $"""
-            IMGPROXY_BIND=127.0.0.1:{ImgproxyProcess.FindFreePort()}
+            IMGPROXY_BIND=127.0.0.1:{FreePort.Take()}
             IMGPROXY_LOCAL_FILESYSTEM_ROOT=/
             IMGPROXY_USE_ETAG=true
             IMGPROXY_ENABLE_WEBP_DETECTION=true
@@ -66,7 +67,7 @@ public sealed class DeploymentTests
         await using var origin = await Origin.StartAsync();
         using var volume = new TemporaryDirectory();
         volume.Write("a.png", Origin.CreateImage(MagickFormat.Png));
-        var metrics = $"127.0.0.1:{ImgproxyProcess.FindFreePort()}";
+        var metrics = $"127.0.0.1:{FreePort.Take()}";
         await using var server = await ImgproxyProcess.StartAsync(CreateHelmEnvironment(volume.Path, metrics));
         const string Photo = "/rs:fit:30:30/plain/local:///a.png";
 

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using ImageMagick;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -129,7 +130,7 @@ public sealed class FeatureTests
         Assert.Equal(0, (await ImgproxyProcess.RunAsync(environment, "health")).ExitCode);
         Assert.DoesNotContain("IMGPROXY_KEY", server.Process.Errors, StringComparison.Ordinal);
         Assert.Empty(server.TemporaryEntries);
-        Processes.Send(server.Process.Id, Processes.Terminate);
+        server.Process.Signal(Signals.Terminate);
 
         Assert.Equal(0, await server.Process.WaitForExitAsync());
         Assert.Empty(server.TemporaryEntries);

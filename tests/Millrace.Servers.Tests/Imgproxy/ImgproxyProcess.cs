@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Imgproxy;
@@ -31,8 +29,7 @@ internal sealed class ImgproxyProcess : IAsyncDisposable
         var server = new ImgproxyProcess(temporary, process);
         try
         {
-            await Wait.UntilAsync(() => process.HasExited || process.OutputText.Contains('\n'), "the server is ready");
-            Assert.False(process.HasExited, process.Errors);
+            await process.WaitUntilReadyAsync();
             if (Uri.TryCreate(process.OutputText.Split(' ')[^1].Trim(), UriKind.Absolute, out var address))
                 server._client.BaseAddress = new Uri($"http://127.0.0.1:{address.Port}");
             return server;
@@ -57,13 +54,6 @@ internal sealed class ImgproxyProcess : IAsyncDisposable
         .. environment.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split('=', 2)).Select(parts => (parts[0], parts[1])),
     ];
-
-    public static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 
     public Task<Reply> GetAsync(string url, params (string Name, string Value)[] headers) =>
         SendAsync(HttpMethod.Get, url, headers);

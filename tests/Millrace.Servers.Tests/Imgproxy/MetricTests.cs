@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ImageMagick;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Imgproxy;
@@ -16,7 +17,7 @@ public sealed class MetricTests
     public async Task Metrics_HaveTheNamesAndLabelsOfImgproxy(string configuredNamespace, string prefix)
     {
         await using var origin = await Origin.StartAsync();
-        var address = $"127.0.0.1:{ImgproxyProcess.FindFreePort()}";
+        var address = $"127.0.0.1:{FreePort.Take()}";
         await using var server = await ImgproxyProcess.StartAsync($"""
             IMGPROXY_BIND=127.0.0.1:0
             IMGPROXY_WORKERS=2

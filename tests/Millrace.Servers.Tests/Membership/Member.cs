@@ -11,15 +11,9 @@ internal sealed partial class Member(MillraceProcess process) : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public string Url => Address().Matches(process.OutputText)[0].Value;
+    public string Url => process.Url;
 
-    public string InternalUrl => Address().Matches(process.OutputText)[1].Value;
-
-    public async Task WaitUntilListeningAsync()
-    {
-        await Wait.UntilAsync(() => process.HasExited || process.OutputText.EndsWith('\n'), "the process listens");
-        Assert.False(process.HasExited, process.Errors);
-    }
+    public string InternalUrl => process.Urls[1];
 
     /// <summary>Runs the check that load balancers and rollouts use.</summary>
     public async Task<bool> IsReadyAsync()
@@ -69,9 +63,6 @@ internal sealed partial class Member(MillraceProcess process) : IAsyncDisposable
         _client.Dispose();
         return process.DisposeAsync();
     }
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex Address();
 
     [GeneratedRegex(@"^millrace_process_rejected\{.*by=""(\w+)""\} 1\b", RegexOptions.Multiline)]
     private static partial Regex Rejection();

@@ -179,15 +179,16 @@ public sealed class RejectedProcessTests : IClassFixture<SingleBroker>, IAsyncDi
 
     private async Task<Member> StartAsync(string[] arguments, (string, string)[] environment)
     {
-        var member = new Member(MillraceProcess.Start(
+        var process = MillraceProcess.Start(
             [.. arguments, "--urls", "http://127.0.0.1:0"],
             [
                 ("Metering__Enabled", "false"), ("MILLRACE_RABBIT_USER", "millrace"),
                 ("Queue__Rabbit__PasswordFile", _files["password"]), ("Queue__Rabbit__QueuePrefix", _prefix),
                 ("Queue__Rabbit__Cells", "1"), .. environment,
-            ]));
+            ]);
+        var member = new Member(process);
         _members.Add(member);
-        await member.WaitUntilListeningAsync();
+        await process.WaitUntilReadyAsync();
         return member;
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -8,8 +9,6 @@ namespace Millrace.Servers.Tests.Packaging;
 /// <summary>Tests the notifications and the watchdog of systemd.</summary>
 public sealed class NotificationTests : IDisposable
 {
-    private const int Abort = 6;
-
     private readonly TemporaryDirectory _data = new();
     private readonly Socket _supervisor = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
     private readonly List<string> _received = [];
@@ -28,7 +27,7 @@ public sealed class NotificationTests : IDisposable
         await ReceiveAsync("READY=1");
         await ReceiveAsync("WATCHDOG=1");
         process.GetKernels();
-        Processes.Send(process.Id, Processes.Terminate);
+        process.Signal(Signals.Terminate);
         await ReceiveAsync("STOPPING=1");
     }
 
@@ -38,7 +37,7 @@ public sealed class NotificationTests : IDisposable
         await using var process = Start(["manage", "--urls", "http://127.0.0.1:0", "--database", _data["m.db"]]);
         await ReceiveAsync("READY=1");
 
-        Processes.Send(process.Id, Abort);
+        process.Signal(Signals.Abort);
 
         Assert.Equal(128 + Abort, await process.WaitForExitAsync());
     }

@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Packaging;
 
@@ -36,7 +35,7 @@ public sealed class UnwritableDirectoryTests : IDisposable
     {
         _files.Write("data/millrace.json", """{"Pictures:Cache:Folder": "srv/cache"}"""u8.ToArray());
         await using var process = Start("mkdir srv; mount --bind -o ro srv srv", Serve);
-        using var client = await ServiceProcess.ConnectAsync(process);
+        using var client = await process.ConnectAsync();
 
         await Wait.UntilAsync(
             () => process.Errors.Contains($"ReadWritePaths={_files["srv/cache"]} ", StringComparison.Ordinal),

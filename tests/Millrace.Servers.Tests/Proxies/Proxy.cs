@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Millrace.Engines;
 using Millrace.Testing;
@@ -22,7 +20,7 @@ internal sealed class Proxy : IAsyncDisposable
     private readonly SampleInstaller _installer;
     private readonly HttpClient _client;
     private readonly Uri _address;
-    private ChildProcess? _process;
+    private ServerProcess? _process;
 
     private Proxy(ProxySample sample, Upstream upstream)
     {
@@ -42,6 +40,8 @@ internal sealed class Proxy : IAsyncDisposable
     /// <summary>The highest HTTP version that the client offers.</summary>
     public Version HttpVersion { get; set; } = System.Net.HttpVersion.Version11;
 
+    private string LogPath => _folder["proxy.log"];
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public static async Task<Proxy> StartAsync(ProxySample sample, ImageService images)
@@ -49,8 +49,7 @@ internal sealed class Proxy : IAsyncDisposable
         var proxy = new Proxy(sample, await Upstream.StartAsync(images.Service.Address));
         try
         {
-            proxy.StartProcess();
-            await Wait.UntilAsync(proxy.IsListeningAsync, $"{sample} is listening");
+            await proxy.StartProcessAsync();
             return proxy;
         }
         catch
@@ -80,7 +79,7 @@ internal sealed class Proxy : IAsyncDisposable
 
     /// <summary>Waits until the proxy has logged a text.</summary>
     public Task WaitForLogAsync(string text) => Wait.UntilAsync(
-        () => (_process!.OutputText + _process.Errors).Contains(text, StringComparison.Ordinal),
+        () => File.ReadAllText(LogPath).Contains(text, StringComparison.Ordinal),
         $"{_sample} has logged '{text}'");
 
     /// <summary>Runs the documented purge command.</summary>
@@ -101,28 +100,14 @@ internal sealed class Proxy : IAsyncDisposable
 
     private string ReadCertificate() => File.ReadAllText(_folder["proxy.pem"]);
 
-    private void StartProcess()
+    private Task StartProcessAsync()
     {
         var command = _installer.Install(_sample);
-        _process = new(new ProcessStartInfo(command[0], command[1..])
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             Environment = { ["XDG_CONFIG_HOME"] = _folder.Path, ["XDG_DATA_HOME"] = _folder.Path },
-        });
-    }
-
-    private async Task<bool> IsListeningAsync()
-    {
-        if (_process!.HasExited)
-            Assert.Fail($"{_sample} exited with {await _process.WaitForExitAsync()}: {_process.Errors}");
-        try
-        {
-            using var connection = new TcpClient();
-            await connection.ConnectAsync(IPAddress.Loopback, _address.Port, Cancel);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
+        };
+        _process = new($"{_sample}", start, LogPath) { Ports = [_address.Port] };
+        return _process.StartAsync(Cancel);
     }
 }

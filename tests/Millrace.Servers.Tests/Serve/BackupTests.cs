@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Serve;
 
@@ -25,7 +24,7 @@ public sealed class BackupTests : IDisposable
     public async Task Backup_UnderUploadsJobsAndDeletions_RestoresOneInstant()
     {
         await using var server = Serve("data");
-        using var client = await KeyedClient.ConnectAsync(server);
+        using var client = await server.ConnectWithKeyAsync();
         var load = WriteAsync(client);
         await Wait.UntilAsync(() => _jobs.Count > Kept || load.IsCompleted, "originals are being deleted");
         await RunAsync(0, "backup", "data");
@@ -37,7 +36,7 @@ public sealed class BackupTests : IDisposable
         await Shell.RunAsync(_folder["backup"], "sha256sum --check SHA256SUMS", new Dictionary<string, string>());
         await RunAsync(0, "restore", "restored");
         await using var restored = Serve("restored");
-        using var reader = await ServiceProcess.ConnectAsync(restored);
+        using var reader = await restored.ConnectAsync();
         reader.DefaultRequestHeaders.Authorization = client.DefaultRequestHeaders.Authorization;
 
         // The last original identifies the round in which the snapshot was taken.
@@ -55,7 +54,7 @@ public sealed class BackupTests : IDisposable
     public async Task FocalPoint_ThatWasSetAfterTheLastBackup_IsInTheNextOne()
     {
         await using var server = Serve("data");
-        using var client = await KeyedClient.ConnectAsync(server);
+        using var client = await server.ConnectWithKeyAsync();
         await PutAsync(client, 7);
         await RunAsync(0, "backup", "data");
         var body = new { path = "7", focalPoint = new { x = 0.25, y = 0.5 } };
@@ -65,7 +64,7 @@ public sealed class BackupTests : IDisposable
 
         await RunAsync(0, "restore", "restored");
         await using var restored = Serve("restored");
-        using var reader = await ServiceProcess.ConnectAsync(restored);
+        using var reader = await restored.ConnectAsync();
         reader.DefaultRequestHeaders.Authorization = client.DefaultRequestHeaders.Authorization;
         Assert.Equal(0.25, (double?)(await GetAsync(reader, "/v1/originals"))["originals"]![0]!["focalPoint"]?["x"]);
     }
@@ -74,7 +73,7 @@ public sealed class BackupTests : IDisposable
     public async Task Damage_InTheServerOrTheBackup_IsReported()
     {
         await using var server = Serve("data");
-        using var client = await KeyedClient.ConnectAsync(server);
+        using var client = await server.ConnectWithKeyAsync();
         await PutAsync(client, 7);
         await RunAsync(0, "backup", "data");
         Corrupt("data/objects/contents");
@@ -144,8 +143,7 @@ public sealed class BackupTests : IDisposable
     private static async Task<JsonNode> GetAsync(HttpClient client, string path) =>
         (await client.GetFromJsonAsync<JsonNode>(path, Cancel))!;
 
-    private MillraceProcess Serve(string data) =>
-        MillraceProcess.Start(["serve", "--urls", "http://127.0.0.1:0", "--data", _folder[data]]);
+    private MillraceProcess Serve(string data) => MillraceProcess.Serve(_folder[data]);
 
     private string Find(string directory) =>
         Directory.GetFiles(_folder[directory], "*", SearchOption.AllDirectories)[0];

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Millrace.Engines.Minio;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 using static Millrace.Servers.Tests.Serve.DataDirectories;
 
 namespace Millrace.Servers.Tests.Serve;
@@ -89,7 +88,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     {
         UseBucket(Store);
         await using var server = StartWithKeys("data");
-        using var client = await KeyedClient.ConnectAsync(server);
+        using var client = await server.ConnectWithKeyAsync();
         await PutAsync(client, "a");
         using var image = new ByteArrayContent(GetImage("small"));
         (await client.PostAsync("/v1/images:convert?width=4", image, Cancel)).EnsureSuccessStatusCode().Dispose();
@@ -103,7 +102,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         Assert.Contains($"'{BucketName}/", await _all.RunInAsync(0, "restored", "restore", _all["backup"]));
 
         await using var restored = StartWithKeys("restored");
-        using var reader = await ServiceProcess.ConnectAsync(restored);
+        using var reader = await restored.ConnectAsync();
         reader.DefaultRequestHeaders.Authorization = client.DefaultRequestHeaders.Authorization;
         await AssertOriginalsAsync(reader, "a");
         await _all.RunInAsync(0, "restored", "tenants", "show", "Acme");
@@ -117,11 +116,11 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         UseBucket(Store);
         await using (var lost = StartWithKeys("lost"))
         {
-            using var first = await KeyedClient.ConnectAsync(lost);
+            using var first = await lost.ConnectWithKeyAsync();
             await PutAsync(first, "a");
         }
         await using var server = StartWithKeys("data");
-        using var client = await KeyedClient.ConnectAsync(server);
+        using var client = await server.ConnectWithKeyAsync();
         await Wait.UntilAsync(() => server.Errors.Contains("[1095]", StringComparison.Ordinal), "the server warns");
         var tenant = UnknownTenant().Match(server.Errors).Groups[1].Value;
 
@@ -159,7 +158,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     private static partial Regex ApiKey();
 
     private MillraceProcess StartWithKeys(string data) => MillraceProcess.Start(
-        ["serve", "--urls", "http://127.0.0.1:0", "--data", _all[data], "--kernels", "1"], _all.Environment);
+        MillraceProcess.ServeArguments(_all[data], "--kernels", "1"), _all.Environment);
 
     private void UseBucket(string section)
     {

@@ -6,7 +6,6 @@ using Microsoft.Data.Sqlite;
 using Millrace.Engines;
 using Millrace.Sqlite;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Serve;
 
@@ -32,7 +31,7 @@ internal sealed class DataDirectories : IDisposable
     public async Task ServeAsync(string data, Func<HttpClient, Task> act, params string[] options)
     {
         await using var server = Start(data, options);
-        using var client = await ServiceProcess.ConnectAsync(server);
+        using var client = await server.ConnectAsync();
         await act(client);
     }
 
@@ -120,6 +119,5 @@ internal sealed class DataDirectories : IDisposable
     }
 
     private MillraceProcess Start(string data, string[] options) => MillraceProcess.Start(
-        ["serve", "--urls", "http://127.0.0.1:0", "--data", this[data], "--open", "--kernels", "1", .. options],
-        Environment);
+        MillraceProcess.ServeArguments(this[data], ["--open", "--kernels", "1", .. options]), Environment);
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -25,7 +26,7 @@ public sealed class EndTests
         var held = Enumerable.Range(0, 6).Select(_ => service.ConvertAsync(Photo, Slow)).ToList();
         await working;
 
-        Assert.True(Processes.Send(service.Process.Id, Processes.Terminate));
+        service.Process.Signal(Signals.Terminate);
 
         // Requests that were not yet admitted get 503. No request is dropped.
         var answers = await Task.WhenAll(held);
@@ -33,7 +34,7 @@ public sealed class EndTests
             answer.StatusCode, new[] { HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable }));
         Assert.Contains(answers, answer => answer.StatusCode == HttpStatusCode.OK);
         Assert.Equal(0, await service.Process.WaitForExitAsync());
-        Assert.DoesNotContain(kernels, Processes.IsRunning);
+        Assert.DoesNotContain(kernels, ProcessTree.IsRunning);
         Assert.DoesNotContain("fail:", service.Process.Errors, StringComparison.Ordinal);
     }
 
@@ -45,7 +46,7 @@ public sealed class EndTests
         var held = service.ConvertToBytesAsync(TestFiles.Photo("p04-picos.jpg"), "width=1200&format=avif&effort=3");
         await working;
 
-        Assert.True(Processes.Send(service.Process.Id, Processes.Terminate));
+        service.Process.Signal(Signals.Terminate);
 
         Assert.NotEmpty(await held);
         Assert.Equal(0, await service.Process.WaitForExitAsync());
@@ -58,16 +59,17 @@ public sealed class EndTests
         var kernels = service.Process.GetKernels();
         Assert.NotEmpty(kernels);
 
-        Assert.True(Processes.Send(service.Process.Id, Processes.Kill));
+        service.Process.Signal(Signals.Kill);
 
         await Wait.UntilAsync(
-            () => !kernels.Any(Processes.IsRunning), "all kernels have exited", TimeSpan.FromSeconds(2));
+            () => !kernels.Any(ProcessTree.IsRunning), "all kernels have exited", TimeSpan.FromSeconds(2));
     }
 
     private static Task WaitForBusyKernelAsync(IReadOnlyList<int> kernels)
     {
-        var idle = kernels.ToDictionary(kernel => kernel, Processes.CpuTicks);
+        var idle = kernels.ToDictionary(kernel => kernel, ProcessTree.GetCpuTicks);
         return Wait.UntilAsync(
-            () => idle.Any(kernel => Processes.CpuTicks(kernel.Key) > kernel.Value + WorkTicks), "a kernel is busy");
+            () => idle.Any(kernel => ProcessTree.GetCpuTicks(kernel.Key) > kernel.Value + WorkTicks),
+            "a kernel is busy");
     }
 }

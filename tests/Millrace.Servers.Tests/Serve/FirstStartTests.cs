@@ -33,19 +33,19 @@ public sealed partial class FirstStartTests
         var said = "";
         foreach (var step in Steps)
         {
-            await using var broken = Start(data);
+            await using var broken = MillraceProcess.Serve(data.Path);
             await Wait.UntilAsync(() => broken.HasExited || File.Exists(data[step]), $"{step} exists");
             Assert.False(broken.HasExited, $"The server exited before creating {step}: {broken.Errors}");
             said += broken.OutputText;
         }
 
         // A server started with --open must neither print nor discard the pending API key.
-        await using (var open = Start(data, "--open")) await WaitUntilReadyAsync(open);
-        await using var server = Start(data);
+        await using (var open = MillraceProcess.Serve(data.Path, "--open")) await open.WaitUntilReadyAsync();
+        await using var server = MillraceProcess.Serve(data.Path);
+        await server.WaitUntilReadyAsync();
 
         // The last killed server may already have printed the key, so search the output of all runs.
-        Assert.Equal(
-            HttpStatusCode.OK, await ConvertAsync(await WaitUntilReadyAsync(server), said + server.OutputText));
+        Assert.Equal(HttpStatusCode.OK, await ConvertAsync(server.Url, said + server.OutputText));
     }
 
     [Fact]
@@ -56,11 +56,12 @@ public sealed partial class FirstStartTests
         foreach (var name in new[] { "libssl.so.3", "libssl.so.1.1", "libssl.so" }) libraries.Write(name, []);
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
-            Arguments(data), environment: ("LD_LIBRARY_PATH", libraries.Path));
-        await using var server = Start(data);
+            MillraceProcess.ServeArguments(data.Path), environment: ("LD_LIBRARY_PATH", libraries.Path));
+        await using var server = MillraceProcess.Serve(data.Path);
+        await server.WaitUntilReadyAsync();
 
         Assert.True(exitCode != 0 && errors.Contains("libssl", StringComparison.Ordinal), $"{exitCode}: {errors}");
-        Assert.Equal(HttpStatusCode.OK, await ConvertAsync(await WaitUntilReadyAsync(server), server.OutputText));
+        Assert.Equal(HttpStatusCode.OK, await ConvertAsync(server.Url, server.OutputText));
     }
 
     [Fact]
@@ -69,8 +70,8 @@ public sealed partial class FirstStartTests
         using var data = new TemporaryDirectory();
         data.Write("operator.secret", []);
 
-        await using var server = Start(data);
-        await WaitUntilReadyAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path);
+        await server.WaitUntilReadyAsync();
 
         Assert.Matches("^[0-9a-f]{64}\n$", await File.ReadAllTextAsync(data["operator.secret"], Cancel));
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(data["operator.secret"]));
@@ -87,8 +88,8 @@ public sealed partial class FirstStartTests
         watcher.Renamed += (_, change) => written.Enqueue(change.Name);
         watcher.EnableRaisingEvents = true;
 
-        await using var server = Start(data);
-        await WaitUntilReadyAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path);
+        await server.WaitUntilReadyAsync();
 
         await Wait.UntilAsync(() => written.Count == 3, "all URL files are written");
         Assert.Equal(["management.url", "operator.url", "server.url"], written);
@@ -104,29 +105,11 @@ public sealed partial class FirstStartTests
 
         var (exitCode, said, errors) = await MillraceProcess.RunAsync([.. manage, $"http://{other.LocalEndpoint}"]);
         await using var next = MillraceProcess.Start([.. manage, "http://127.0.0.1:0"]);
-        await WaitUntilReadyAsync(next);
+        await next.WaitUntilReadyAsync();
 
         Assert.True(exitCode != 0 && said.Length == 0, errors);
         Assert.Matches(@"token, shown only once: mo_[\w-]{43}\n", next.OutputText);
         await Wait.UntilAsync(() => !File.Exists(data["first-owner.token"]), "the token file is deleted");
-    }
-
-    private static string[] Arguments(TemporaryDirectory data) =>
-        ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path];
-
-    private static MillraceProcess Start(TemporaryDirectory data, params string[] more) =>
-        MillraceProcess.Start([.. Arguments(data), .. more]);
-
-    /// <summary>Waits until the server is ready and returns its URL.</summary>
-    private static async Task<string> WaitUntilReadyAsync(MillraceProcess server)
-    {
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.EndsWith('\n'),
-            "the server is ready");
-        var match = Address().Match(server.OutputText);
-        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
-        server.GetKernels();
-        return match.Value;
     }
 
     /// <summary>Converts an image using the API key found in the startup output.</summary>
@@ -139,9 +122,6 @@ public sealed partial class FirstStartTests
         using var answer = await client.SendAsync(request, Cancel);
         return answer.StatusCode;
     }
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex Address();
 
     [GeneratedRegex(@"mr_\w+")]
     private static partial Regex Key();

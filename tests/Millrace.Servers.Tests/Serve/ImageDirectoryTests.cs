@@ -35,7 +35,7 @@ public sealed partial class ImageDirectoryTests
         using var images = new TemporaryDirectory();
         using var data = new TemporaryDirectory();
         await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--images", images.Path],
+            MillraceProcess.ServeArguments(data.Path, "--images", images.Path),
             ("Pictures__SigningPairs__0__Key", "ab"), ("Pictures__SigningPairs__0__Salt", "cd"));
         await Wait.UntilAsync(
             () => server.HasExited || server.OutputText.Split('\n').Length > 2, "the example URL is printed");

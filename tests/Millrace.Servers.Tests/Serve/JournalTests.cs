@@ -101,7 +101,7 @@ public sealed partial class JournalTests : IDisposable
         {
             lines.Add(line);
             if (!line.StartsWith("millrace ", StringComparison.Ordinal)) continue;
-            Processes.Send(service.Id, Processes.Terminate);
+            Signals.TrySend(service.Id, Signals.Terminate);
         }
         await service.WaitForExitAsync();
         return string.Join('\n', lines);

@@ -24,17 +24,19 @@ public sealed partial class KeyTests
     {
         using var data = new TemporaryDirectory();
         string key;
-        await using (var first = Start(data))
+        await using (var first = MillraceProcess.Serve(data.Path))
         {
-            var (client, line) = await WaitUntilReadyAsync(first);
+            var client = await first.ConnectAsync();
+            var line = first.OutputText;
             using var _ = client;
             key = KeyText().Match(line).Value;
             Assert.Equal(HttpStatusCode.OK, await ConvertAsync(client, key));
             Assert.Equal(HttpStatusCode.Unauthorized, await ConvertAsync(client, null));
             await AssertPublicEndpointsAsync(client, key);
         }
-        await using var second = Start(data);
-        var (again, greeting) = await WaitUntilReadyAsync(second);
+        await using var second = MillraceProcess.Serve(data.Path);
+        var again = await second.ConnectAsync();
+        var greeting = second.OutputText;
         using var __ = again;
 
         Assert.DoesNotContain("mr_", greeting, StringComparison.Ordinal);
@@ -45,8 +47,8 @@ public sealed partial class KeyTests
     public async Task Keys_CreatedAndRevokedByCommand_TakeEffectWithinSeconds()
     {
         using var data = new TemporaryDirectory();
-        await using var server = Start(data);
-        var (client, _) = await WaitUntilReadyAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path);
+        var client = await server.ConnectAsync();
         using var own = client;
 
         var made = await RunCommandAsync(data, "tenants", "create", "--name", "Acme");
@@ -72,8 +74,8 @@ public sealed partial class KeyTests
     public async Task Jobs_WhenTheTenantIsDeletedAndRestored_CompleteAndRemainAvailable()
     {
         using var data = new TemporaryDirectory();
-        await using var server = Start(data, "--kernels", "1");
-        var (client, _) = await WaitUntilReadyAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path, "--kernels", "1");
+        var client = await server.ConnectAsync();
         using var own = client;
         var tenant = TenantText().Match(await RunCommandAsync(data, "tenants", "create", "--name", "Acme")).Value;
         var key = KeyText().Match(await RunCommandAsync(data, "keys", "create", tenant, "--name", "ci")).Value;
@@ -103,8 +105,8 @@ public sealed partial class KeyTests
     public async Task Serve_DisablesCoreDumps()
     {
         using var data = new TemporaryDirectory();
-        await using var server = Start(data);
-        var (client, _) = await WaitUntilReadyAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path);
+        var client = await server.ConnectAsync();
         client.Dispose();
 
         var limits = await File.ReadAllTextAsync($"/proc/{server.Id}/limits", Cancel);
@@ -133,8 +135,9 @@ public sealed partial class KeyTests
         data.Write("millrace.json", """
             {"Outbound": {"AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"]}}
             """u8.ToArray());
-        await using var server = Start(data);
-        var (client, line) = await WaitUntilReadyAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path);
+        var client = await server.ConnectAsync();
+        var line = server.OutputText;
         using var _ = client;
         client.DefaultRequestHeaders.Authorization = new("Bearer", KeyText().Match(line).Value);
         var ear = $"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/hook";
@@ -176,21 +179,6 @@ public sealed partial class KeyTests
         return state.RootElement.GetProperty("state").GetString();
     }
 
-    private static MillraceProcess Start(TemporaryDirectory data, params string[] more) =>
-        MillraceProcess.Start(["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, .. more]);
-
-    private static async Task<(HttpClient Client, string Line)> WaitUntilReadyAsync(MillraceProcess server)
-    {
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.EndsWith('\n'),
-            "the server is ready");
-        var match = Address().Match(server.OutputText);
-        Assert.True(match.Success, $"Unexpected output: {server.OutputText} {server.Errors}");
-        server.GetKernels();
-        return (new HttpClient { BaseAddress = new Uri(match.Value), Timeout = Wait.DefaultTimeout },
-            server.OutputText);
-    }
-
     private static async Task<HttpStatusCode> ConvertAsync(HttpClient client, string? key)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/images:convert?width=50");
@@ -226,9 +214,6 @@ public sealed partial class KeyTests
         Assert.True(exitCode == 0, $"exit code {exitCode}: {errors}");
         return Encoding.UTF8.GetString(output);
     }
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex Address();
 
     [GeneratedRegex("mr_[A-Za-z0-9]{36}")]
     private static partial Regex KeyText();

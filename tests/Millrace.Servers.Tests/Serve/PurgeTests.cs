@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Millrace.Testing;
-using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Serve;
 
@@ -17,9 +16,8 @@ public sealed class PurgeTests
         using var data = new TemporaryDirectory();
         using var images = new TemporaryDirectory();
         images.Write("shop/photo.jpg", TestFiles.Photo(TestFiles.Photos[0]));
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--images", images.Path, "--kernels", "1"]);
-        using var client = await KeyedClient.ConnectAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path, "--images", images.Path, "--kernels", "1");
+        using var client = await server.ConnectWithKeyAsync();
         var management = (await File.ReadAllTextAsync(data["management.url"], Cancel)).Trim();
         var token = (await File.ReadAllLinesAsync(data["operator.secret"], Cancel))[0];
         (string, string)[] variables = [("MILLRACE_MANAGEMENT", management), ("MILLRACE_TOKEN", token)];

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Serve;
@@ -23,10 +24,8 @@ public sealed class SecretFileTests
 
         await using var manage = MillraceProcess.Start(
             ["manage", "--urls", "http://127.0.0.1:0", "--database", data["m.db"], "--secret-file", data["mounted"]]);
-        await Wait.UntilAsync(
-            () => manage.HasExited || manage.OutputText.Contains('\n', StringComparison.Ordinal),
-            "the server is ready");
-        Processes.Send(manage.Id, Processes.Terminate);
+        await manage.WaitUntilReadyAsync();
+        manage.Signal(Signals.Terminate);
         await manage.WaitForExitAsync();
 
         Assert.Equal(warns, manage.Errors.Contains($"chmod 600 '{data["mounted"]}'", StringComparison.Ordinal));

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using ImageMagick;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -194,7 +195,7 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
         {
             var before = Volatile.Read(ref answers);
             var killed = service.Process.GetKernels()[0];
-            Assert.True(Processes.Send(killed, Processes.Kill));
+            Assert.True(Signals.TrySend(killed, Signals.Kill));
             await Wait.UntilAsync(
                 () => service.Process.GetKernels() is var now && now.Count == kernels && !now.Contains(killed),
                 "the kernel is replaced");
@@ -222,10 +223,10 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
         var warm = await service.WarmKernelsAsync(kernels: 3);
 
         // The quarantine kernel is the last one to start.
-        Assert.True(Processes.Send(warm[^1], Processes.Kill));
+        Assert.True(Signals.TrySend(warm[^1], Signals.Kill));
         var starting = 0;
         await Wait.UntilAsync(() => (starting = OtherThan(warm)) != 0, "a replacement kernel starts");
-        Assert.True(Processes.Send(starting, Processes.Kill));
+        Assert.True(Signals.TrySend(starting, Signals.Kill));
 
         await Wait.UntilAsync(() => OtherThan([.. warm, starting]) != 0, "a second replacement kernel starts");
         Assert.Equal(warm.Count, (await service.WarmKernelsAsync(kernels: 3)).Count);

@@ -63,8 +63,8 @@ public sealed class SharedOriginalsTests
             ("Storage__S3__AllowRacingCreates", "true"),
         ];
         await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"], environment);
-        using var client = await KeyedClient.ConnectAsync(server);
+            MillraceProcess.ServeArguments(data.Path, "--kernels", "1"), environment);
+        using var client = await server.ConnectWithKeyAsync();
         await DataDirectories.PutAsync(client, "a");
 
         var doctor = await MillraceProcess.RunAsync(["doctor", "--scan", "--data", data.Path], null, environment);
@@ -95,8 +95,8 @@ public sealed class SharedOriginalsTests
             ("Storage__S3__Endpoint", swift.Endpoint.AbsoluteUri), ("Storage__S3__AllowRacingCreates", "true"),
         ];
         await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", all["data"], "--open", "--kernels", "1"], environment);
-        using var client = await ServiceProcess.ConnectAsync(server);
+            MillraceProcess.ServeArguments(all["data"], "--open", "--kernels", "1"), environment);
+        using var client = await server.ConnectAsync();
         var run = await MillraceProcess.RunAsync(["originals", "migrate", "--data", all["data"]], null, environment);
 
         Assert.True(run.ExitCode == 0, run.Errors);

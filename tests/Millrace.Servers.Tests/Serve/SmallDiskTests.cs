@@ -20,7 +20,7 @@ public sealed class SmallDiskTests
         await using var server = MillraceProcess.Start(
             "unshare", ["-rm", "sh", "-c", mount, data.Path, TestFiles.Executable, .. ServiceProcess.Arguments(data)],
             []);
-        using var client = await ServiceProcess.ConnectAsync(server);
+        using var client = await server.ConnectAsync();
         using var signed = await client.PostAsJsonAsync("/v1/originals:sign-upload", new { path = "avatar" }, Cancel);
         var url = $"{(await signed.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["url"]}";
         client.DefaultRequestHeaders.Add("Millrace-Tenant", "other");

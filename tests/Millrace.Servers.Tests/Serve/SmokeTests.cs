@@ -60,9 +60,8 @@ public sealed class SmokeTests
         var expected = JsonElement.Parse(File.ReadAllText(TestFiles.Released("v0_4/expect.json")));
         var originals = expected.GetProperty("originals").GetProperty("acme").EnumerateArray().ToList();
 
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
-        using var client = await ServiceProcess.ConnectAsync(server);
+        await using var server = MillraceProcess.Serve(data.Path, "--kernels", "1");
+        using var client = await server.ConnectAsync();
         client.DefaultRequestHeaders.Authorization =
             new("Bearer", expected.GetProperty("keys").GetProperty("acme").GetString());
 

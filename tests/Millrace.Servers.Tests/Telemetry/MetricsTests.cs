@@ -25,8 +25,7 @@ public sealed partial class MetricsTests
         using var data = new TemporaryDirectory();
         var secret = data.Write("secret", "a-secret-of-the-whole-cluster-of-tests"u8.ToArray());
         var pages = new StringBuilder();
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data["serve"]]);
+        await using var server = MillraceProcess.Serve(data["serve"]);
         pages.Append(await ScrapeAsync(server));
         await using var edge = MillraceProcess.Start(
             ["edge", "--open", "--urls", "http://127.0.0.1:0", "--internal-urls", "http://127.0.0.1:0", "--brokers",
@@ -79,15 +78,10 @@ public sealed partial class MetricsTests
 
     private static async Task<HttpClient> ClientAsync(MillraceProcess process)
     {
-        await Wait.UntilAsync(
-            () => process.HasExited || process.OutputText.Contains('\n', StringComparison.Ordinal),
-            "the server is ready");
-        process.GetKernels();
-        var match = Address().Match(process.OutputText);
-        Assert.True(match.Success, $"Unexpected output: {process.OutputText} {process.Errors}");
+        await process.WaitUntilReadyAsync();
         // Accept compressed responses, as Prometheus does.
         var handler = new SocketsHttpHandler { AutomaticDecompression = DecompressionMethods.All };
-        return new HttpClient(handler) { BaseAddress = new Uri(match.Value), Timeout = Wait.DefaultTimeout };
+        return new HttpClient(handler) { BaseAddress = new Uri(process.Url), Timeout = Wait.DefaultTimeout };
     }
 
     private static void AssertMatchesReference(string pages)
@@ -133,9 +127,6 @@ public sealed partial class MetricsTests
 
     [GeneratedRegex(@"\bmillrace(?:_[a-z]+){2,}\b")]
     private static partial Regex Series();
-
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex Address();
 
     [GeneratedRegex(@"Serving metrics only on (http://127\.0\.0\.1:\d+)")]
     private static partial Regex MetricsListenerUrl();

@@ -2,14 +2,13 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using Millrace.Servers.Tests.Imgproxy;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Urls;
 
 /// <summary>Follows a tenant of a single server from the startup message to a working image URL.</summary>
-public sealed partial class TenantUrlTests
+public sealed class TenantUrlTests
 {
     private const string Target = "/pr:thumb/f:auto/plain/original:///a.jpg";
 
@@ -20,14 +19,10 @@ public sealed partial class TenantUrlTests
     {
         using var data = new TemporaryDirectory();
         data.Write("millrace.json", """{"Pictures": {"SignatureSize": 8, "Url": {"PathPrefix": "/i"}}}"""u8.ToArray());
-        var adminUrl = $"http://127.0.0.1:{ImgproxyProcess.FindFreePort()}";
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--admin-urls", adminUrl, "--data", data.Path, "--kernels", "1"]);
-        await Wait.UntilAsync(
-            () => server.HasExited || server.OutputText.Contains(adminUrl, StringComparison.Ordinal), "it is ready");
-        var ready = ReadyLine().Match(server.OutputText);
-        Assert.True(ready.Success, server.Errors);
-        using var tenant = CreateClient(ready.Groups["url"].Value, ready.Groups["key"].Value);
+        var adminUrl = $"http://127.0.0.1:{FreePort.Take()}";
+        await using var server = MillraceProcess.Serve(data.Path, "--admin-urls", adminUrl, "--kernels", "1");
+        using var tenant = await server.ConnectWithKeyAsync();
+        await Wait.UntilAsync(() => server.Urls.Contains(adminUrl), "the admin URL is printed");
         var token = await File.ReadAllTextAsync(Path.Combine(data.Path, "operator.secret"), Cancel);
         using var admin = CreateClient(adminUrl, token.Trim());
         await ConfigureAsync(tenant, admin);
@@ -51,12 +46,9 @@ public sealed partial class TenantUrlTests
         using var data = new TemporaryDirectory();
         data.Write(
             "millrace.json", """{"Pictures": {"SigningPairs": [{"Key": "0a0b", "Salt": "0c0d"}]}}"""u8.ToArray());
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1", "--images", data.Path]);
-        await Wait.UntilAsync(() => server.HasExited || ReadyLine().IsMatch(server.OutputText), "it is ready");
-        var ready = ReadyLine().Match(server.OutputText).Groups;
-        using var tenant = CreateClient(ready["url"].Value, ready["key"].Value);
-        var url = await RunAsync(data, 0, "sign", ready["url"].Value + "/w:30/plain/local:///a.jpg");
+        await using var server = MillraceProcess.Serve(data.Path, "--kernels", "1", "--images", data.Path);
+        using var tenant = await server.ConnectWithKeyAsync();
+        var url = await RunAsync(data, 0, "sign", server.Url + "/w:30/plain/local:///a.jpg");
 
         Assert.Equal((true, false), (await IsValidAsync(url), await IsValidAsync(url.Replace("w:30", "w:31"))));
 
@@ -73,11 +65,8 @@ public sealed partial class TenantUrlTests
         using var data = new TemporaryDirectory();
         data.Write(
             "millrace.json", """{"Pictures": {"SigningPairs": [{"Key": "0a0b", "Salt": "0c0d"}]}}"""u8.ToArray());
-        await using var server = MillraceProcess.Start(
-            ["serve", "--urls", "http://127.0.0.1:0", "--data", data.Path, "--kernels", "1"]);
-        await Wait.UntilAsync(() => server.HasExited || ReadyLine().IsMatch(server.OutputText), "it is ready");
-        var ready = ReadyLine().Match(server.OutputText).Groups;
-        using var client = CreateClient(ready["url"].Value, ready["key"].Value);
+        await using var server = MillraceProcess.Serve(data.Path, "--kernels", "1");
+        using var client = await server.ConnectWithKeyAsync();
         (await client.PostAsync("/v1/account/signing-pairs", null, Cancel)).EnsureSuccessStatusCode();
         const string Unsigned = "/w:30/plain/original:///a.jpg";
 
@@ -154,7 +143,4 @@ public sealed partial class TenantUrlTests
         BaseAddress = new Uri(url),
         DefaultRequestHeaders = { Authorization = new("Bearer", token) },
     };
-
-    [GeneratedRegex(@"Bearer (?<key>mr_[^']+)'.* '(?<url>http://127\.0\.0\.1:\d+)/")]
-    private static partial Regex ReadyLine();
 }

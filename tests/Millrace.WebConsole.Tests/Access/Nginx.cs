@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using System.Diagnostics;
 using System.Text;
 using Millrace.Engines;
 using Millrace.Testing;
@@ -13,8 +12,8 @@ internal sealed class Nginx : IAsyncDisposable
     public const string ReplicaCookie = "replica";
 
     private readonly TemporaryDirectory _folder = new();
-    private readonly int _port = FindFreePort();
-    private readonly ChildProcess _process;
+    private readonly int _port = FreePort.Take();
+    private readonly ServerProcess _process;
 
     private Nginx(IEnumerable<ConsoleServer> servers)
     {
@@ -35,7 +34,8 @@ internal sealed class Nginx : IAsyncDisposable
             }
             """;
         var file = _folder.Write("nginx.conf", Encoding.UTF8.GetBytes(configuration));
-        _process = new("/usr/sbin/nginx", "-p", _folder.Path, "-c", file, "-e", "stderr");
+        var start = new ProcessStartInfo("/usr/sbin/nginx", ["-p", _folder.Path, "-c", file, "-e", "stderr"]);
+        _process = new("nginx", start, _folder["nginx.log"]) { Ports = [_port] };
     }
 
     public Uri ConsoleUrl => new($"http://127.0.0.1:{_port}/millrace/console/");
@@ -43,9 +43,7 @@ internal sealed class Nginx : IAsyncDisposable
     public static async Task<Nginx> StartAsync(params ConsoleServer[] servers)
     {
         var nginx = new Nginx(servers);
-        // nginx writes this file after it has opened its port.
-        await Wait.UntilAsync(() => nginx._process.HasExited || File.Exists(nginx._folder["nginx.pid"]), "nginx runs");
-        Assert.False(nginx._process.HasExited, nginx._process.Errors);
+        await nginx._process.StartAsync(TestContext.Current.CancellationToken);
         return nginx;
     }
 
@@ -53,12 +51,5 @@ internal sealed class Nginx : IAsyncDisposable
     {
         await _process.DisposeAsync();
         _folder.Dispose();
-    }
-
-    private static int FindFreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 }
