@@ -93,10 +93,7 @@ public sealed class RabbitCluster : IAsyncDisposable
     /// <summary>Kills the nodes and the port mappers and waits for them to exit.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var node in _nodes)
-        {
-            await node.KillIfRunningAsync();
-        }
+        foreach (var node in _nodes) await node.DisposeAsync();
         foreach (var service in _nameServices) await service.DisposeAsync();
     }
 

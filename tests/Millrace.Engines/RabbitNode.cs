@@ -5,7 +5,7 @@ using System.Net.Sockets;
 namespace Millrace.Engines;
 
 /// <summary>One node of a RabbitMQ test cluster, with methods for fault injection.</summary>
-public sealed class RabbitNode
+public sealed class RabbitNode : IAsyncDisposable
 {
     private static readonly TimeSpan ControlLimit = TimeSpan.FromSeconds(60);
     private const int JoinTimeoutSeconds = 50;
@@ -190,11 +190,10 @@ public sealed class RabbitNode
         }
     }
 
+    internal Task KillIfRunningAsync() => _process.IsRunning ? KillAsync() : Task.CompletedTask;
+
     /// <summary>Kills the node if it is running.</summary>
-    internal async Task KillIfRunningAsync()
-    {
-        if (_process.IsRunning) await KillAsync();
-    }
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
 
     private async Task<string> RunAsync(string what, ProcessStartInfo start, string input = "")
     {

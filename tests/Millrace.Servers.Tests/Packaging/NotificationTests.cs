@@ -39,7 +39,7 @@ public sealed class NotificationTests : IDisposable
 
         process.Signal(Signals.Abort);
 
-        Assert.Equal(128 + Abort, await process.WaitForExitAsync());
+        Assert.Equal(128 + Signals.Abort, await process.WaitForExitAsync());
     }
 
     [Fact]
