@@ -31,8 +31,8 @@ internal static class DialectInvariants
     {
         var transform = url.ResolveTransform("image/webp", source);
         var parsed = TransformParser.Parse(transform.ToString());
-        if (parsed.Transform != transform)
-            throw new InvalidOperationException($"'{transform}' is not a valid API transform. {parsed.Refusal}");
+        if (parsed.Value?.Transform != transform)
+            throw new InvalidOperationException($"'{transform}' is not a valid API transform. {parsed.Error}");
         if (url.Source.Any(char.IsControl) || !url.Source.Contains("://", StringComparison.Ordinal))
             throw new InvalidOperationException($"'{url.Source}' is not a valid source URL.");
         if (url.Warnings.Any(code => !code.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')))

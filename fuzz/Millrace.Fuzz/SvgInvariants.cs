@@ -18,14 +18,14 @@ internal static partial class SvgInvariants
 
     public static void Check(byte[] bytes)
     {
-        var (document, failure, reason) = SvgSanitizer.Sanitize(bytes, BytesMax);
-        Require(document is null == (failure is not null && reason.EndsWith('.')), "expected a document or an error");
-        if (document is null) return;
+        var result = SvgSanitizer.Sanitize(bytes, BytesMax);
+        Require(result.IsSuccess || result.Error.Reason.EndsWith('.'), "the error is not a sentence");
+        if (result.Value is not { } document) return;
         var clean = document.ToBytes();
         CheckDocument(clean);
-        var again = SvgSanitizer.Sanitize(clean, 16 * BytesMax).Document;
+        var again = SvgSanitizer.Sanitize(clean, 16 * BytesMax).Value;
         Require(again is not null && again.ToBytes().AsSpan().SequenceEqual(clean), "sanitizing is not idempotent");
-        CheckNormalization(new SvgReader(BytesMax).Read(bytes).Document!);
+        CheckNormalization(new SvgReader(BytesMax).Read(bytes).Value!);
     }
 
     private static void CheckNormalization(SvgDocument document)
@@ -35,7 +35,7 @@ internal static partial class SvgInvariants
         _ = SvgExpansion.Check(document);
         var normalized = document.ToBytes();
         _ = XDocument.Load(new MemoryStream(normalized));
-        var header = HeaderProbe.Read(normalized).Header;
+        var header = HeaderProbe.Read(normalized).Value;
         Require((header?.Width, header?.Height) == (size.PixelWidth, size.PixelHeight), "the size has changed");
     }
 

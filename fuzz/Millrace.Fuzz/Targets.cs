@@ -57,10 +57,10 @@ internal static class Targets
     private static void Jpeg(byte[] bytes)
     {
         Resize(bytes);
-        if (HeaderProbe.Read(bytes).Header is { PixelsPerFrame: < 1_000_000 } && RestartRepair.Apply(bytes) is { } less)
+        if (HeaderProbe.Read(bytes).Value is { PixelsPerFrame: < 1_000_000 } && RestartRepair.Apply(bytes) is { } less)
             Require(less.Length < bytes.Length, "the restart repair removed nothing");
         if (SequentialTranscoder.Rewrite(bytes) is not { } rewritten) return;
-        var (before, after) = (HeaderProbe.Read(bytes).Header, HeaderProbe.Read(rewritten).Header);
+        var (before, after) = (HeaderProbe.Read(bytes).Value, HeaderProbe.Read(rewritten).Value);
         Require(before is { Progressive: true }, "a non-progressive JPEG was transcoded");
         Require(after == before! with { Progressive = false, Scans = 1 }, "transcoding changed the header");
         Require(SequentialTranscoder.Rewrite(rewritten) is null, "the transcoded JPEG was transcoded again");
@@ -70,14 +70,14 @@ internal static class Targets
     private static void Resize(byte[] bytes)
     {
         const int pixelsMax = 1_000_000;
-        if (HeaderProbe.Read(bytes).Header is not { PixelsPerFrame: < pixelsMax }) return;
+        if (HeaderProbe.Read(bytes).Value is not { PixelsPerFrame: < pixelsMax }) return;
         if (JpegResizer.Open(bytes) is not { } picture) return;
         var plan = Geometry.PlanScale(new Transform { Width = 9, Enlarge = true }, picture.Width, picture.Height);
         using var planes = picture.Resize(new(plan, (0, 0), Sampling: 2));
         if (planes is null) return;
         var resized = PlanesEncoder.Encode(planes, quality: 80, optimised: true);
         Require(
-            HeaderProbe.Read(resized).Header is { Width: 9, Progressive: false },
+            HeaderProbe.Read(resized).Value is { Width: 9, Progressive: false },
             "the output is not a sequential JPEG that is 9 pixels wide");
         Require(JpegResizer.Open(resized) is not null, "the resizer cannot read its own output");
     }
@@ -86,15 +86,12 @@ internal static class Targets
     {
         var target = Encoding.UTF8.GetString(bytes);
         var reading = ImageUrlReader.Read(target, Rules.Value);
-        Require(reading.Url is null != reading.Refusal is null, "expected either a URL or an error");
-        if (SignedPath.Read(target) is { } path)
-        {
-            var info = InfoUrlReader.Read(path, Rules.Value);
-            Require(info.Url is null != info.Refusal is null, "expected either an info URL or an error");
-        }
-        if (reading.Url is not { } url) return;
+        // IsSuccess throws if the result has neither a value nor an error.
+        if (SignedPath.Read(target) is { } path) _ = InfoUrlReader.Read(path, Rules.Value).IsSuccess;
+        if (reading.Value is not { } url) return;
         var text = url.Transform.ToString();
-        Require(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is not a valid API transform");
+        var reparsed = TransformParser.Parse(text).Value?.Transform;
+        Require(reparsed == url.Transform, $"'{text}' is not a valid API transform");
         var mended = SignedPath.Read(target, Rules.Value.PathPrefix)!.Value.Path;
         Require(SignedPath.Read("/s" + mended)?.Path == mended, "path normalization is not idempotent");
     }
@@ -110,7 +107,8 @@ internal static class Targets
             Require(url.Source.Contains("://", StringComparison.Ordinal), "the source has no scheme");
             Require(!url.Source.Any(letter => letter < ' '), "the source has a control character");
             var text = url.Transform.ToString();
-            Require(TransformParser.Parse(text).Transform == url.Transform, $"'{text}' is not a valid API transform");
+            var reparsed = TransformParser.Parse(text).Value?.Transform;
+            Require(reparsed == url.Transform, $"'{text}' is not a valid API transform");
         }
     }
 
@@ -144,17 +142,16 @@ internal static class Targets
     private static void Probe(byte[] bytes)
     {
         var outcome = HeaderProbe.Read(bytes);
-        ReadMetadata(bytes, outcome.Header);
-        if (outcome.Header?.Format is ImageFormat.Heic or ImageFormat.Avif)
+        ReadMetadata(bytes, outcome.Value);
+        if (outcome.Value?.Format is ImageFormat.Heic or ImageFormat.Avif)
         {
             var repaired = HeifGeometry.Extract(HeifRepair.Apply(bytes))?.Bytes ?? bytes;
             Require(repaired.Length == bytes.Length, "a container repair changed the length");
             Require(AvifRange.Apply(bytes).Bytes.Length == bytes.Length, "a range correction changed the length");
-            ReadTrack(bytes, outcome.Header.Frames);
+            ReadTrack(bytes, outcome.Value.Frames);
         }
-        if (outcome.Header is { } header)
+        if (outcome.Value is { } header)
         {
-            Require(outcome is { Failure: null, Reason: "" }, "the probe returned both a header and a failure");
             Require(header.Width > 0 && header.Height > 0, "the width or height is less than 1");
             Require(header.Frames is > 0 and <= ImageHeader.FramesCap, "the frame count is out of range");
             Require(header.Scans is > 0 and <= ImageHeader.ScansCap, "the scan count is out of range");
@@ -168,9 +165,7 @@ internal static class Targets
         }
         else
         {
-            Require(
-                outcome.Failure is not null && outcome.Reason.EndsWith('.'),
-                "the probe returned neither a header nor a failure with a reason");
+            Require(outcome.Error!.Reason.EndsWith('.'), "the error is not a sentence");
         }
     }
 
@@ -199,10 +194,10 @@ internal static class Targets
     private static void Transform(byte[] bytes)
     {
         var parsing = TransformParser.Parse(Encoding.UTF8.GetString(bytes));
-        Require(parsing.Transform is null != parsing.Refusal is null, "expected either a transform or an error");
-        if (parsing.Transform is not { } transform) return;
+        Require(parsing.Value?.Transform is null != parsing.Error is null, "expected either a transform or an error");
+        if (parsing.Value?.Transform is not { } transform) return;
         var text = transform.ToString();
-        var again = TransformParser.Parse(text).Transform;
+        var again = TransformParser.Parse(text).Value?.Transform;
         Require(again == transform, $"'{text}' does not parse back to the same transform");
         Require(again?.ToString() == text, $"'{text}' is not in canonical form");
     }

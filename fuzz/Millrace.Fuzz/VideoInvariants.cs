@@ -26,7 +26,7 @@ internal static class VideoInvariants
         }
         Targets.Require(excerpt.BytesRead <= bytes.Length, "a byte was read twice");
         Targets.Require(
-            VideoProbe.ReadTrack(parts) == VideoProbe.ReadTrack(bytes) || whole.Header is null,
+            VideoProbe.ReadTrack(parts) == VideoProbe.ReadTrack(bytes) || whole.Value is null,
             "the excerpt has another track than the file");
     }
 }

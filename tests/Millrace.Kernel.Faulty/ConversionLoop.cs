@@ -23,7 +23,7 @@ internal static class ConversionLoop
         var converter = new Converter(new ImageLimits());
         if (text.Contains("avif", StringComparison.Ordinal) || Path.GetExtension(path) is ".avif" or ".heic" or ".webp")
             LoadSystemCodecs();
-        var transform = TransformParser.Parse(text).Transform
+        var transform = TransformParser.Parse(text).Value?.Transform
             ?? throw new ArgumentException($"'{text}' is not a valid transform.");
         var source = File.ReadAllBytes(path);
         for (var left = int.Parse(times, CultureInfo.InvariantCulture); left > 0; left--)

@@ -34,7 +34,7 @@ public sealed class ExampleTests
     public void UrlExamples_ParseAndUseTheirOption() => Assert.All(
         GroupTexts(UrlExamples.WithImage, UrlExamples.WithoutImage), group =>
         {
-            Assert.All(group, text => Assert.Null(ImageUrlReader.Read(CreatePath(text), Rules).Refusal));
+            Assert.All(group, text => Assert.Null(ImageUrlReader.Read(CreatePath(text), Rules).Error));
             var names = group.SelectMany(text => text.Split('/')).Select(option => option.Split(':')[0]);
             Assert.Contains(group.Key, names.Select(name => UrlOptionCatalogue.Find(name)?.Name));
         });
@@ -42,7 +42,7 @@ public sealed class ExampleTests
     [Fact]
     public void InfoExamples_ParseAndUseTheirOption() => Assert.All(UrlExamples.Info, example =>
     {
-        Assert.Null(InfoUrlReader.Read(CreatePath(example.Value), Rules).Refusal);
+        Assert.Null(InfoUrlReader.Read(CreatePath(example.Value), Rules).Error);
         Assert.Equal(example.Key, InfoOptions.Find(example.Value.Split(':')[0])?.Name);
     });
 
@@ -50,7 +50,7 @@ public sealed class ExampleTests
     public void TransformExamples_ParseAndUseTheirParameter() => Assert.All(
         GroupTexts(TransformExamples.WithImage, TransformExamples.WithoutImage), group =>
         {
-            Assert.All(group, text => Assert.Null(TransformParser.Parse(text).Refusal));
+            Assert.All(group, text => Assert.Null(TransformParser.Parse(text).Error));
             Assert.Contains(group.Key, group.SelectMany(text => text.Split('&')).Select(pair => pair.Split('=')[0]));
         });
 

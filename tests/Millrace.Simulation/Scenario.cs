@@ -211,7 +211,7 @@ internal sealed class Scenario : IDisposable
         var reading = JobSerializer.ReadOutcome(_region.Bucket.Read(JobKeys.Outcome(request.Tenant, id))!);
         if (reading.Value is not { } outcome)
         {
-            _region.Checker.ReportViolation("outcome", $"the outcome of job {id:N} is unreadable: {reading.Reason}");
+            _region.Checker.ReportViolation("outcome", $"the outcome of job {id:N} is unreadable: {reading.Error}");
             return;
         }
         foreach (var transform in outcome.Transforms)

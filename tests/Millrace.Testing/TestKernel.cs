@@ -11,8 +11,8 @@ namespace Millrace.Testing;
 internal static class TestKernel
 {
     public static Transform Transform(string text) =>
-        TransformParser.Parse(text) is { Transform: { } transform }
-            ? transform
+        TransformParser.Parse(text).Value is { } parsed
+            ? parsed.Transform
             : throw new ArgumentException($"'{text}' is not a valid transform.", nameof(text));
 
     public static ConversionRequest Request(byte[] source, string transform = "width=100", byte[]? watermark = null) =>

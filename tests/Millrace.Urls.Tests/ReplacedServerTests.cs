@@ -38,7 +38,7 @@ public sealed class ReplacedServerTests
     [InlineData("crop=30,40&gravity=east&rotate=270")]
     public void CropOfATransform_KeepsItsAreaAsAPresetAndAsOptions(string query)
     {
-        var transform = TransformParser.Parse(query + "&centering=imgproxy").Transform!;
+        var transform = TransformParser.Parse(query + "&centering=imgproxy").Value!.Transform;
         var rules = DialectTesting.Local with { Presets = new Dictionary<string, string> { ["p"] = query } };
         var written = UrlOptionWriter.Write(transform);
 
@@ -54,7 +54,7 @@ public sealed class ReplacedServerTests
     [InlineData("crop=30,40&crop-ratio=1.5&gravity=north,5,6&rotate=270&flip=horizontal")]
     public void CropBeforeRotation_AppliesToTenants_AndToWrittenOptions(string query)
     {
-        var transform = TransformParser.Parse(query + "&centering=imgproxy").Transform!;
+        var transform = TransformParser.Parse(query + "&centering=imgproxy").Value!.Transform;
         var inherited = (ImageUrlRules.Default with { CropsBeforeRotation = true }).GetInheritedRules();
         var written = UrlOptionWriter.Write(transform, cropsBeforeRotation: true);
 

@@ -15,6 +15,6 @@ public sealed class WebhookTicketsTests
 
         var bytes = TicketSerializer.Write(WebhookTickets.Create(due, 0, at));
 
-        Assert.Equal(isReplay, WebhookTickets.IsReplay(TicketSerializer.Read(bytes).Ticket!));
+        Assert.Equal(isReplay, WebhookTickets.IsReplay(TicketSerializer.Read(bytes).Value!));
     }
 }

@@ -67,7 +67,7 @@ internal static class DecodesCommand
     private static async Task<object[]> CompareAsync(
         KernelProcess kernel, byte[] source, string[] transforms, int rounds)
     {
-        Transform?[] job = [.. transforms.Select(text => TransformParser.Parse(text).Transform)];
+        Transform?[] job = [.. transforms.Select(text => TransformParser.Parse(text).Value?.Transform)];
         var apart = job.Select(transform => new ConversionRequest(source, transform!)).ToList();
         var shared = CreateSharedRequests(source, job);
         var isSame = await IsSameAsync(kernel, apart, shared);
@@ -84,7 +84,7 @@ internal static class DecodesCommand
     /// <summary>Groups the transforms into kernel requests in the same way as a worker.</summary>
     private static List<ConversionRequest> CreateSharedRequests(byte[] source, Transform?[] job)
     {
-        var header = HeaderProbe.Read(source).Header!;
+        var header = HeaderProbe.Read(source).Value!;
         var requests = new List<ConversionRequest>();
         for (var number = 0; number < job.Length; number++)
         {

@@ -95,7 +95,7 @@ internal static class EncodersCommand
     private static async Task<List<byte[]>> ConvertAllAsync(
         KernelProcess kernel, List<Photo> photos, int width, string query)
     {
-        var transform = TransformParser.Parse($"width={width}{query}").Transform
+        var transform = TransformParser.Parse($"width={width}{query}").Value?.Transform
             ?? throw new InvalidOperationException($"'{query}' is not a valid transform.");
         var results = new List<byte[]>();
         foreach (var photo in photos)

@@ -23,6 +23,3 @@ public sealed record ImageUrlError(string Option, string Value, string Allowed)
     private static string Truncate(ReadOnlySpan<char> text) =>
         text[..Math.Min(text.Length, DisplayLengthMax)].ToString();
 }
-
-/// <summary>The result of parsing an image URL: either the parsed URL or the first error.</summary>
-public readonly record struct ImageUrlResult(ImageUrl? Url, ImageUrlError? Refusal);

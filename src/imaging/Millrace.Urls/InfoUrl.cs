@@ -60,6 +60,3 @@ public sealed record InfoUrl
     /// <summary>Returns the metadata request to send to a kernel.</summary>
     public InfoRequest ToRequest() => new(Parts, PaletteMax, Blurhash.X, Blurhash.Y, Page) { Still = Still };
 }
-
-/// <summary>The result of parsing an info URL: either the parsed URL or the first error.</summary>
-public readonly record struct InfoUrlResult(InfoUrl? Url, ImageUrlError? Refusal);

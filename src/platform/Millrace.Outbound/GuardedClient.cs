@@ -76,7 +76,7 @@ public sealed partial class GuardedClient : IDisposable
         {
             var isRedirected = redirects > 0;
             var verdict = OutboundUrl.Check(text, call.Rules ?? Rules);
-            if (verdict.Url is not { } url) return OutboundResult.Failure(verdict.Refusal!.Value, isRedirected);
+            if (verdict.Value is not { } url) return OutboundResult.Failure(verdict.Error!.Kind, isRedirected);
             if (call.Allows?.Invoke(url) == false)
                 return OutboundResult.Failure(OutboundUrlError.HostNotListed, isRedirected);
             var response = await SendWithIssuersAsync(call, text, url, cookies, cancellationToken);

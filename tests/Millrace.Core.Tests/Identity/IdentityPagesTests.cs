@@ -43,7 +43,7 @@ public sealed class IdentityPagesTests
 
         Assert.Equal([2, 2, 1], pieces.Select(piece => piece.Entries.Count));
         Assert.All(
-            pieces, piece => Assert.Equal("", IdentitySerializer.ReadPage(IdentitySerializer.Write(piece)).Reason));
+            pieces, piece => Assert.Null(IdentitySerializer.ReadPage(IdentitySerializer.Write(piece)).Error));
     }
 
     private static TenantEntry Tenant(long revision, TenantExtras? extras) =>

@@ -15,7 +15,7 @@ public sealed class IdentitySerializerTests
 
         var read = IdentitySerializer.ReadPage(text);
 
-        Assert.Equal("", read.Reason);
+        Assert.Null(read.Error);
         Assert.Equal(text, IdentitySerializer.Write(read.Value!));
         Assert.Equal(
             page.Entries.Select(IdentityDigest.ComputeHash), read.Value!.Entries.Select(IdentityDigest.ComputeHash));
@@ -113,6 +113,6 @@ public sealed class IdentitySerializerTests
         var read = IdentitySerializer.ReadEntries(Encoding.UTF8.GetBytes(text));
 
         Assert.False(read.IsSuccess);
-        Assert.NotEmpty(read.Reason);
+        Assert.NotEmpty(read.Error!);
     }
 }

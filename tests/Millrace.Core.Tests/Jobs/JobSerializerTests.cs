@@ -45,7 +45,7 @@ public sealed class JobSerializerTests
         Assert.Null(JobSerializer.ReadOutcome(bytes).Value);
         Assert.Null(JobSerializer.ReadClaim(bytes).Value);
         Assert.Null(JobSerializer.ReadIdempotency(bytes).Value);
-        Assert.NotEmpty(JobSerializer.ReadDead(bytes).Reason);
+        Assert.NotEmpty(JobSerializer.ReadDead(bytes).Error!);
     });
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class JobSerializerTests
         var reading = JobSerializer.ReadRecord(text);
 
         Assert.Null(reading.Value);
-        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -98,7 +98,7 @@ public sealed class JobSerializerTests
         var reading = JobSerializer.ReadOutcome(text);
 
         Assert.Null(reading.Value);
-        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Contains(reason, reading.Error, StringComparison.Ordinal);
     }
 
     [Fact]

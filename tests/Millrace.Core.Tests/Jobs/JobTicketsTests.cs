@@ -12,7 +12,7 @@ public sealed class JobTicketsTests
         {
             var ticket = JobTickets.CreateBulk(record, 2, now);
 
-            Assert.Equal(ticket, TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket);
+            Assert.Equal(ticket, TicketSerializer.Read(TicketSerializer.Write(ticket)).Value);
             Assert.Equal((Lane.Bulk, Ticket.ObjectStoreSource), (ticket.Lane, ticket.Source));
             Assert.Equal(record.Transforms[0].Transform, ticket.Transform);
         });
@@ -23,7 +23,7 @@ public sealed class JobTicketsTests
         {
             var ticket = JobTickets.CreateWebhook(record, 2, now);
 
-            Assert.Equal(ticket, TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket);
+            Assert.Equal(ticket, TicketSerializer.Read(TicketSerializer.Write(ticket)).Value);
             Assert.Equal((Lane.Webhook, record.Id), (ticket.Lane, ticket.Id));
         });
 

@@ -21,7 +21,7 @@ public sealed class OutboundUrlTests
     [InlineData("https://[2606:4700::1111]:443/x")]
     [InlineData("https://a_b.example.com/%20")]
     public void Check_WithValidUrl_IsAllowed(string text) =>
-        Assert.NotNull(OutboundUrl.Check(text, Strict).Url);
+        Assert.NotNull(OutboundUrl.Check(text, Strict).Value);
 
     [Theory]
     [InlineData(null, OutboundUrlError.NotAUrl)]
@@ -74,7 +74,7 @@ public sealed class OutboundUrlTests
     [InlineData("https://example.com:/", OutboundUrlError.NotAUrl)]
     [InlineData("https://example.com:443:80/", OutboundUrlError.NotAUrl)]
     public void Check_WithInvalidOrAmbiguousUrl_IsRejected(string? text, OutboundUrlError refusal) =>
-        Assert.Equal(refusal, OutboundUrl.Check(text, Strict).Refusal);
+        Assert.Equal(refusal, OutboundUrl.Check(text, Strict).Error?.Kind);
 
     [Theory]
     [InlineData("http://example.com/", null)]
@@ -85,20 +85,21 @@ public sealed class OutboundUrlTests
     [InlineData("http://1.8.8.8.8/", OutboundUrlError.OddAddress)]
     [InlineData("http://8.8.4.4/", OutboundUrlError.HostNotListed)]
     public void Check_WithAllowedHosts_AcceptsHostsAndSubdomains(string text, OutboundUrlError? refusal) =>
-        Assert.Equal(refusal, OutboundUrl.Check(text, Listed).Refusal);
+        Assert.Equal(refusal, OutboundUrl.Check(text, Listed).Error?.Kind);
 
     [Fact]
     public void Check_WhenTooLong_IsRejected() => Assert.Equal(
-        OutboundUrlError.TooLong, OutboundUrl.Check("https://example.com/" + new string('a', 2048), Strict).Refusal);
+        OutboundUrlError.TooLong,
+        OutboundUrl.Check("https://example.com/" + new string('a', 2048), Strict).Error?.Kind);
 
     [Fact]
     public void Check_WithAllowedNetwork_AcceptsOnlyCanonicalAddresses()
     {
-        Assert.NotNull(OutboundUrl.Check("http://127.0.0.1:5000/", Local).Url);
-        Assert.Equal(OutboundUrlError.OddAddress, OutboundUrl.Check("http://2130706433:5000/", Local).Refusal);
-        Assert.Equal(OutboundUrlError.AddressForbidden, OutboundUrl.Check("http://10.0.0.1:5000/", Local).Refusal);
+        Assert.NotNull(OutboundUrl.Check("http://127.0.0.1:5000/", Local).Value);
+        Assert.Equal(OutboundUrlError.OddAddress, OutboundUrl.Check("http://2130706433:5000/", Local).Error?.Kind);
+        Assert.Equal(OutboundUrlError.AddressForbidden, OutboundUrl.Check("http://10.0.0.1:5000/", Local).Error?.Kind);
         Assert.Equal(
-            OutboundUrlError.AddressForbidden, OutboundUrl.Check("http://[::ffff:127.0.0.1]:5000/", Local).Refusal);
+            OutboundUrlError.AddressForbidden, OutboundUrl.Check("http://[::ffff:127.0.0.1]:5000/", Local).Error?.Kind);
     }
 
     [Fact]
@@ -106,8 +107,8 @@ public sealed class OutboundUrlTests
     {
         var rules = Strict with { Ports = [8443] };
 
-        Assert.NotNull(OutboundUrl.Check("https://example.com:8443/", rules).Url);
-        Assert.Equal(OutboundUrlError.Port, OutboundUrl.Check("https://example.com/", rules).Refusal);
+        Assert.NotNull(OutboundUrl.Check("https://example.com:8443/", rules).Value);
+        Assert.Equal(OutboundUrlError.Port, OutboundUrl.Check("https://example.com/", rules).Error?.Kind);
     }
 
     [Fact]
@@ -121,7 +122,7 @@ public sealed class OutboundUrlTests
         var part = Gen.OneOf(Gen.Int[0, parts.Length - 1].Select(index => parts[index]), Gen.String[0, 4]);
         part.Array[0, 6].Select(chosen => "https://" + string.Concat(chosen)).Sample(text =>
         {
-            var url = OutboundUrl.Check(text, Strict).Url;
+            var url = OutboundUrl.Check(text, Strict).Value;
             if (url is null) return true;
             return !IPAddress.TryParse(url.GetAsciiHost(), out var address)
                 || AddressKinds.Classify(address) == AddressKind.Public;

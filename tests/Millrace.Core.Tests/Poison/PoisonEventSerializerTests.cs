@@ -9,21 +9,20 @@ public sealed class PoisonEventSerializerTests
 {
     [Fact]
     public void Read_AfterWrite_RoundTrips() => PoisonGen.Events.Sample(happened =>
-        Assert.Equal(new PoisonEventReadResult(happened, ""),
-            PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened))));
+        Assert.Equal(happened, PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Value));
 
     [Fact]
     public void Read_WithUnknownField_IgnoresField()
     {
         var text = ModifyJson(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
 
-        Assert.Equal(Strike, PoisonEventSerializer.Read(text).Event);
+        Assert.Equal(Strike, PoisonEventSerializer.Read(text).Value);
     }
 
     [Fact]
     public void Read_WithUnknownCause_TreatsCauseAsSignal()
     {
-        var read = PoisonEventSerializer.Read(ModifyJson(form => form["cause"] = 77)).Event;
+        var read = PoisonEventSerializer.Read(ModifyJson(form => form["cause"] = 77)).Value;
 
         Assert.Equal(CrashCause.Signal, Assert.IsType<PoisonEvent.Struck>(read).Strike.Cause);
     }
@@ -45,8 +44,8 @@ public sealed class PoisonEventSerializerTests
         var reading = PoisonEventSerializer.Read(
             ModifyJson(form => form[field] = value is null ? null : JsonNode.Parse(value)));
 
-        Assert.Null(reading.Event);
-        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Null(reading.Value);
+        Assert.Contains(reason, reading.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -59,8 +58,8 @@ public sealed class PoisonEventSerializerTests
         var reading = PoisonEventSerializer.Read(
             ModifyJson(acquittal, form => form[field] = value is null ? null : JsonNode.Parse(value)));
 
-        Assert.Null(reading.Event);
-        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Null(reading.Value);
+        Assert.Contains(reason, reading.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -69,7 +68,7 @@ public sealed class PoisonEventSerializerTests
         var text = ModifyJson(
             PoisonGen.Loss(1, 2, 1, TimeSpan.FromMinutes(4)), form => form["request"] = JsonNode.Parse("\"abc\""));
 
-        var strike = Assert.IsType<PoisonEvent.Struck>(PoisonEventSerializer.Read(text).Event).Strike;
+        var strike = Assert.IsType<PoisonEvent.Struck>(PoisonEventSerializer.Read(text).Value).Strike;
 
         Assert.Equal((CrashCause.Worker, null), (strike.Cause, strike.Request));
     }
@@ -114,14 +113,14 @@ public sealed class PoisonEventSerializerTests
     [InlineData("a kind that is far too long to be one of ours")]
     public void Read_WithMissingOrInvalidWorkKind_OmitsWorkKind(string? work)
     {
-        var read = PoisonEventSerializer.Read(ModifyJson(form => form["work"] = work)).Event;
+        var read = PoisonEventSerializer.Read(ModifyJson(form => form["work"] = work)).Value;
 
         Assert.Equal(Strike, read);
     }
 
     [Fact]
     public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
-        Assert.True(PoisonEventSerializer.Read(bytes) is { Event: null, Reason.Length: > 0 }));
+        Assert.True(PoisonEventSerializer.Read(bytes) is { Value: null, Error.Length: > 0 }));
 
     [Fact]
     public void Write_WhenEventExceedsSizeLimit_Throws()

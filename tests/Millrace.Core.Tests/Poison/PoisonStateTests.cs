@@ -190,7 +190,7 @@ public sealed class PoisonStateTests
         var other = new PoisonState(Rules);
         foreach (var happened in log)
         {
-            var read = PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Event!;
+            var read = PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Value!;
             other = other.Apply(read);
             other.GetVerdict(Image(0), Image(1), Tenant(0), Thumbnails, now);
             other = other.Apply(read);

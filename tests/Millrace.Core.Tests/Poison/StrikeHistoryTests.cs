@@ -158,5 +158,5 @@ public sealed class StrikeHistoryTests
     }
 
     private void Apply(PoisonEvent happened) =>
-        _state = _state.Apply(PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Event!);
+        _state = _state.Apply(PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Value!);
 }

@@ -19,7 +19,7 @@ public sealed class LaneSelectorTests
     public void SelectLane_DependsOnConversionCost(
         ImageFormat format, int width, int height, int frames, string query, Lane lane)
     {
-        var transform = TransformParser.Parse(query).Transform!;
+        var transform = TransformParser.Parse(query).Value!.Transform;
 
         Assert.Equal(lane, LaneSelector.SelectLane(new ImageHeader(format, width, height, frames), transform));
     }
@@ -37,7 +37,7 @@ public sealed class LaneSelectorTests
     public void IsBrief_DependsOnSourceAndOutputSize(
         ImageFormat format, int width, int height, int frames, string query, bool isBrief)
     {
-        var transform = TransformParser.Parse(query).Transform!;
+        var transform = TransformParser.Parse(query).Value!.Transform;
 
         Assert.Equal(isBrief, LaneSelector.IsBrief(new ImageHeader(format, width, height, frames), transform));
     }
@@ -47,7 +47,7 @@ public sealed class LaneSelectorTests
     [InlineData(300, 4000)]
     public void IsBrief_WithOnlyWidth_ConsidersBothOrientations(int width, int height)
     {
-        var transform = TransformParser.Parse("width=1000&enlarge=true").Transform!;
+        var transform = TransformParser.Parse("width=1000&enlarge=true").Value!.Transform;
 
         Assert.False(LaneSelector.IsBrief(new ImageHeader(ImageFormat.Jpeg, width, height, 1), transform));
     }

@@ -12,8 +12,8 @@ public sealed class TicketSerializerTests
     {
         var reading = TicketSerializer.Read(TicketSerializer.Write(ticket));
 
-        Assert.Equal("", reading.Reason);
-        Assert.Equal(ticket, reading.Ticket);
+        Assert.Null(reading.Error);
+        Assert.Equal(ticket, reading.Value);
     });
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class TicketSerializerTests
     {
         var text = ModifyJson(form => form["colour"] = new JsonObject { ["of"] = "tomorrow" });
 
-        var again = TicketSerializer.Write(TicketSerializer.Read(text).Ticket!);
+        var again = TicketSerializer.Write(TicketSerializer.Read(text).Value!);
 
         Assert.Equal("tomorrow", JsonNode.Parse(again)!["colour"]!["of"]!.GetValue<string>());
     }
@@ -60,20 +60,20 @@ public sealed class TicketSerializerTests
 
         var reading = TicketSerializer.Read(text);
 
-        Assert.Null(reading.Ticket);
-        Assert.Contains(reason, reading.Reason, StringComparison.Ordinal);
+        Assert.Null(reading.Value);
+        Assert.Contains(reason, reading.Error, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
-        Assert.True(TicketSerializer.Read(bytes) is { Ticket: null, Reason.Length: > 0 }));
+        Assert.True(TicketSerializer.Read(bytes) is { Value: null, Error.Length: > 0 }));
 
     [Fact]
     public void Read_WhenTooLong_IsRejected()
     {
         var text = ModifyJson(form => form["x"] = new string('x', TicketSerializer.BytesMax));
 
-        Assert.Contains("the limit is", TicketSerializer.Read(text).Reason, StringComparison.Ordinal);
+        Assert.Contains("the limit is", TicketSerializer.Read(text).Error, StringComparison.Ordinal);
     }
 
     private static byte[] ModifyJson(Action<JsonNode> change)

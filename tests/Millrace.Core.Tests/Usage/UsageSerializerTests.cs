@@ -42,7 +42,7 @@ public sealed class UsageSerializerTests
     public void Read_WithArbitraryBytes_NeverThrows() => Gen.Byte.Array[0, 300].Sample(bytes =>
     {
         Assert.Null(UsageSerializer.ReadManifest(bytes).Value);
-        Assert.NotEmpty(UsageSerializer.ReadEpoch(bytes).Reason);
+        Assert.NotEmpty(UsageSerializer.ReadEpoch(bytes).Error!);
     });
 
     [Theory]
@@ -51,10 +51,10 @@ public sealed class UsageSerializerTests
     [InlineData("null")]
     public void ReadManifest_WhenInvalid_ReturnsReason(string text)
     {
-        var (manifest, reason) = UsageSerializer.ReadManifest(Encoding.UTF8.GetBytes(text));
+        var manifest = UsageSerializer.ReadManifest(Encoding.UTF8.GetBytes(text));
 
-        Assert.Null(manifest);
-        Assert.NotEmpty(reason);
+        Assert.Null(manifest.Value);
+        Assert.NotEmpty(manifest.Error!);
     }
 
     [Fact]

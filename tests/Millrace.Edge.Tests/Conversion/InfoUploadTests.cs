@@ -55,7 +55,7 @@ public sealed class InfoUploadTests
     [Fact]
     public void ETag_ForInfo_MatchesVersion02()
     {
-        var info = InfoUrlReader.ReadQuery("").Url! with { Parts = InfoParts.Size, Blurhash = (4, 3) };
+        var info = InfoUrlReader.ReadQuery("").Value! with { Parts = InfoParts.Size, Blurhash = (4, 3) };
         var expected = SHA256.HashData([1, .. "build\ntell:1-0-4-3"u8]);
 
         Assert.Equal($"\"{System.Convert.ToHexStringLower(expected, 0, 16)}\"", ResultETag.Compute([1], info, "build"));

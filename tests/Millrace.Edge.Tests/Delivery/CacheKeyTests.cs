@@ -41,8 +41,8 @@ public sealed class CacheKeyTests
         Assert.Equal(CacheKey.Compute(Create("w:1")), CacheKey.Compute(Create("w:1/" + option)));
 
     private static ImageRequest Create(string options) =>
-        new(Owner, ImageUrlReader.Read($"/s/{options}/plain/local:///a.png", Owner.Rules).Url!, "", "");
+        new(Owner, ImageUrlReader.Read($"/s/{options}/plain/local:///a.png", Owner.Rules).Value!, "", "");
 
     private static ImageRequest CreateInfo(string query) =>
-        ImageRequest.ForInfo(Owner, InfoUrlReader.ReadQuery(query).Url!);
+        ImageRequest.ForInfo(Owner, InfoUrlReader.ReadQuery(query).Value!);
 }

@@ -33,7 +33,7 @@ internal sealed class MemoryQueue : ITicketQueue
         if (IsFull) return EnqueueOutcome.Full;
         if (!HasLeader) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancellationToken);
         // Round-trips the ticket through the serializer, as a real queue does.
-        Add(TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket!);
+        Add(TicketSerializer.Read(TicketSerializer.Write(ticket)).Value!);
         return EnqueueOutcome.Stored;
     }
 

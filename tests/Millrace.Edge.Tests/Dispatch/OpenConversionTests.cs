@@ -182,7 +182,7 @@ public sealed class OpenConversionTests
     {
         Id = new Guid(number, 0, 0, new byte[8]),
         Tenant = "tenant",
-        Request = new ConversionRequest(new byte[1], TransformParser.Parse("width=1&format=webp").Transform!),
+        Request = new ConversionRequest(new byte[1], TransformParser.Parse("width=1&format=webp").Value!.Transform),
         ContentHash = new string('a', 64),
         Header = new ImageHeader(ImageFormat.Jpeg, 1, 1),
         Remaining = TimeSpan.FromSeconds(10),

@@ -25,7 +25,7 @@ public sealed class FrameSelectionTests
     [InlineData("page=7&pages=3", ImageFormat.Gif, int.MaxValue)]
     [InlineData("page=7&pages=3", ImageFormat.Jpeg, 1)]
     public void GetMaxDecodedFrames_DependsOnOutputFormat(string query, ImageFormat source, int expected) =>
-        Assert.Equal(expected, TransformParser.Parse(query).Transform!.GetMaxDecodedFrames(source));
+        Assert.Equal(expected, TransformParser.Parse(query).Value!.Transform.GetMaxDecodedFrames(source));
 
     [Theory]
     [InlineData("page=2&pages=9&format=png", ImageFormat.Gif, 2, 3)]
@@ -35,12 +35,13 @@ public sealed class FrameSelectionTests
     [InlineData("format=png", ImageFormat.Gif, -1, 0)]
     public void GetPageRange_WithFivePages_ClampsRange(string query, ImageFormat format, int first, int count)
     {
-        var pages = TransformParser.Parse(query).Transform!.GetPageRange(new ImageHeader(format, 10, 10, Frames: 5));
+        var pages = TransformParser.Parse(query).Value!.Transform
+            .GetPageRange(new ImageHeader(format, 10, 10, Frames: 5));
 
         Assert.Equal(first < 0 ? null : (first, count), pages);
     }
 
     [Fact]
     public void GetOutputFormat_WhenAutoIsUnresolved_Throws() => Assert.Throws<ArgumentException>(
-        () => TransformParser.Parse("format=auto").Transform!.GetOutputFormat(ImageFormat.Png));
+        () => TransformParser.Parse("format=auto").Value!.Transform.GetOutputFormat(ImageFormat.Png));
 }

@@ -11,7 +11,7 @@ public sealed class AvifHeaderTests
         byte[] file = TestHeaders.Avif(TestHeaders.SpatialExtents(12_000, 12_000), 1);
 
         Assert.True(file.Length < 200);
-        Assert.Equal(new(ImageFormat.Avif, 12_000, 12_000), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Avif, 12_000, 12_000), HeaderProbe.Read(file).Value);
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class AvifHeaderTests
 
         var outcome = HeaderProbe.Read(TestHeaders.Avif(properties, 2, 0x83));
 
-        Assert.Equal(new(ImageFormat.Avif, 640, 480), outcome.Header);
+        Assert.Equal(new(ImageFormat.Avif, 640, 480), outcome.Value);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class AvifHeaderTests
 
         var outcome = HeaderProbe.Read(TestHeaders.Avif(properties, 9));
 
-        Assert.Equal(new(ImageFormat.Avif, 640, 480), outcome.Header);
+        Assert.Equal(new(ImageFormat.Avif, 640, 480), outcome.Value);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class AvifHeaderTests
         var file = new ByteBuilder().Raw(TestHeaders.FileType("mif1", "avif"))
             .Raw(TestHeaders.Box("meta", new ByteBuilder().U32(0).Raw(all).Raw(primary)));
 
-        Assert.Equal(new(ImageFormat.Avif, 8, 6), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Avif, 8, 6), HeaderProbe.Read(file).Value);
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class AvifHeaderTests
 
         var outcome = HeaderProbe.Read((isLong ? file.U64((ulong)meta.Length + 16) : file).Raw(meta));
 
-        Assert.Equal(new(ImageFormat.Avif, 8, 6), outcome.Header);
+        Assert.Equal(new(ImageFormat.Avif, 8, 6), outcome.Value);
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class AvifHeaderTests
         var file = new ByteBuilder().Raw(TestHeaders.FileType("avif", "avif")).U32(1).Text("free").U64(size)
             .Raw(TestHeaders.AvifMeta(TestHeaders.SpatialExtents(8, 6), [1]));
 
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Error?.Failure);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class AvifHeaderTests
         var file = new ByteBuilder().Raw(TestHeaders.FileType("avif", "avif")).Repeat(5000, TestHeaders.Box("free"))
             .Raw(TestHeaders.AvifMeta(TestHeaders.SpatialExtents(8, 6), [1]));
 
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Error?.Failure);
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class AvifHeaderTests
         var file = new ByteBuilder().Raw(TestHeaders.FileType("avis", "avifavis"))
             .Raw(TestHeaders.AvifMeta(TestHeaders.SpatialExtents(8, 6), [1])).Raw(TestHeaders.Box("moov"));
 
-        Assert.Equal(new(ImageFormat.Avif, 8, 6), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Avif, 8, 6), HeaderProbe.Read(file).Value);
     }
 
     [Fact]
@@ -102,8 +102,8 @@ public sealed class AvifHeaderTests
 
         var outcome = HeaderProbe.Read(file);
 
-        Assert.Equal(ProbeFailure.UnsupportedFormat, outcome.Failure);
-        Assert.Contains("without a still image is not supported", outcome.Reason, StringComparison.Ordinal);
+        Assert.Equal(ProbeFailure.UnsupportedFormat, outcome.Error?.Failure);
+        Assert.Contains("without a still image is not supported", outcome.Error?.Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -114,6 +114,6 @@ public sealed class AvifHeaderTests
     public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
         Assert.Equal(ProbeFailure.Damaged,
-            HeaderProbe.Read(TestHeaders.Avif(TestHeaders.SpatialExtents(width, height), 1)).Failure);
+            HeaderProbe.Read(TestHeaders.Avif(TestHeaders.SpatialExtents(width, height), 1)).Error?.Failure);
     }
 }

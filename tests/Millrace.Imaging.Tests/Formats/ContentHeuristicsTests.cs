@@ -13,7 +13,7 @@ public sealed class ContentHeuristicsTests
     {
         var bytes = Corpus.Read(name);
 
-        Assert.True(ContentHeuristics.IsOpaquePhotograph(bytes, HeaderProbe.Read(bytes).Header!));
+        Assert.True(ContentHeuristics.IsOpaquePhotograph(bytes, HeaderProbe.Read(bytes).Value!));
     }
 
     // A 256 × 256 header, followed by either default metadata or 8 bits per channel and a number of extra channels.
@@ -26,7 +26,7 @@ public sealed class ContentHeuristicsTests
         var bits = 1 | (31 << 1) | (1 << 6) | ((isUsual ? 1 : 0) << 9) | (moreChannels << 15);
         byte[] image = [0xFF, 0x0A, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16), 0];
 
-        Assert.Equal(expected, ContentHeuristics.IsOpaquePhotograph(image, HeaderProbe.Read(image).Header!));
+        Assert.Equal(expected, ContentHeuristics.IsOpaquePhotograph(image, HeaderProbe.Read(image).Value!));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class ContentHeuristicsTests
     {
         var drawing = TestHeaders.Png(1000, 1000);
 
-        Assert.False(ContentHeuristics.IsOpaquePhotograph(drawing, HeaderProbe.Read(drawing).Header!));
+        Assert.False(ContentHeuristics.IsOpaquePhotograph(drawing, HeaderProbe.Read(drawing).Value!));
     }
 
     [Fact]
@@ -44,6 +44,6 @@ public sealed class ContentHeuristicsTests
         // PNG color type 6 is RGBA.
         bytes[25] = 6;
 
-        Assert.False(ContentHeuristics.IsOpaquePhotograph(bytes, HeaderProbe.Read(bytes).Header!));
+        Assert.False(ContentHeuristics.IsOpaquePhotograph(bytes, HeaderProbe.Read(bytes).Value!));
     }
 }

@@ -11,7 +11,7 @@ public sealed class GifHeaderTests
         var file = TestHeaders.GifScreen(300, 200).Raw(0x21, 0xF9, 4, 0, 0, 0, 0, 0)
             .Raw(TestHeaders.GifFrame(0, 0, 300, 200)).Raw(TestHeaders.GifFrame(9, 9, 10, 10, 0x40)).Raw(0x3B);
 
-        Assert.Equal(new(ImageFormat.Gif, 300, 200, 2), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Gif, 300, 200, 2), HeaderProbe.Read(file).Value);
     }
 
     [Fact]
@@ -20,7 +20,7 @@ public sealed class GifHeaderTests
         var file = TestHeaders.GifScreen(10, 10)
             .Raw(TestHeaders.GifFrame(0, 0, 10, 10)).Raw(TestHeaders.GifFrame(65_535, 5, 65_535, 20)).Raw(0x3B);
 
-        Assert.Equal(new(ImageFormat.Gif, 131_070, 25, 2), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Gif, 131_070, 25, 2), HeaderProbe.Read(file).Value);
     }
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class GifHeaderTests
     {
         var file = TestHeaders.GifScreen(1, 1).Repeat(frames, TestHeaders.GifFrame(0, 0, 1, 1)).Raw(0x3B);
 
-        Assert.Equal(told, HeaderProbe.Read(file).Header?.Frames);
+        Assert.Equal(told, HeaderProbe.Read(file).Value?.Frames);
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class GifHeaderTests
         var file = new ByteBuilder(littleEndian: true).Text("GIF87a").U16(7).U16(5).Raw(0x87, 0, 0).Raw(new byte[768])
             .Raw(TestHeaders.GifFrame(0, 0, 7, 5, 0xC2)).Raw(TestHeaders.GifFrame(0, 0, 7, 5)).Raw(0x3B);
 
-        Assert.Equal(new(ImageFormat.Gif, 7, 5, 2, true), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Gif, 7, 5, 2, true), HeaderProbe.Read(file).Value);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class GifHeaderTests
         var file = TestHeaders.GifScreen(7, 5).Raw(TestHeaders.GifFrame(0, 0, 7, 5)).Raw(0x3B)
             .Raw(TestHeaders.GifFrame(0, 0, 7, 5));
 
-        Assert.Equal(1, HeaderProbe.Read(file).Header?.Frames);
+        Assert.Equal(1, HeaderProbe.Read(file).Value?.Frames);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class GifHeaderTests
     {
         var file = TestHeaders.GifScreen(0, 0).Raw(TestHeaders.GifFrame(0, 0, 0, 4)).Raw(0x3B);
 
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(file).Error?.Failure);
     }
 
     [Fact]
@@ -64,6 +64,6 @@ public sealed class GifHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.GifScreen(9, 9).Raw(0x3B));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The GIF file contains no frames."), outcome);
+        Assert.Equal(new(ProbeFailure.Damaged, "The GIF file contains no frames."), outcome.Error);
     }
 }

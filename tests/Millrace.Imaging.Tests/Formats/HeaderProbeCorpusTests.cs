@@ -48,7 +48,7 @@ public sealed class HeaderProbeCorpusTests
     {
         var outcome = HeaderProbe.Read(Corpus.Read(name));
 
-        Assert.Equal(new ProbeOutcome(Expected[name], null, ""), outcome);
+        Assert.Equal(Expected[name], outcome.Value);
     }
 
     /// <summary>A truncated file returns its header if the header is complete, and is rejected otherwise.</summary>
@@ -61,8 +61,8 @@ public sealed class HeaderProbeCorpusTests
         var outcomes = Enumerable.Range(0, head.Length).Select(n => HeaderProbe.Read(head.AsSpan(0, n))).ToList();
 
         Assert.All(outcomes, outcome => ProbeAssert.Valid(outcome));
-        Assert.All(outcomes, cut => Assert.True(cut.Header is null || IsPartOf(cut.Header, Expected[name])));
-        Assert.Equal(ProbeFailure.Empty, outcomes[0].Failure);
+        Assert.All(outcomes, cut => Assert.True(cut.Value is null || IsPartOf(cut.Value, Expected[name])));
+        Assert.Equal(ProbeFailure.Empty, outcomes[0].Error?.Failure);
     }
 
     private static bool IsPartOf(ImageHeader cut, ImageHeader whole) =>

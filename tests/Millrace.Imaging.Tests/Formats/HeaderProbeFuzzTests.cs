@@ -69,8 +69,8 @@ public sealed class HeaderProbeFuzzTests
             var bytes = Mutate(random, Seeds[random.Next(Seeds.Length)]);
             var outcome = HeaderProbe.Read(bytes);
             ProbeAssert.Valid(outcome);
-            if (outcome.Header is { } header) RunLaterSteps(bytes, header);
-            if (outcome.Failure is not null) refused++;
+            if (outcome.Value is { } header) RunLaterSteps(bytes, header);
+            if (outcome.Error?.Failure is not null) refused++;
         }
         return refused;
     }
@@ -89,7 +89,7 @@ public sealed class HeaderProbeFuzzTests
             _ => bytes,
         };
         // A repair preserves the format and dimensions, and a repaired JPEG needs no further repair.
-        var again = HeaderProbe.Read(repaired).Header;
+        var again = HeaderProbe.Read(repaired).Value;
         Assert.Equal((header.Format, header.Width, header.Height), (again?.Format, again?.Width, again?.Height));
         if (header.Format == ImageFormat.Jpeg) Assert.Same(repaired, JpegRepair.Apply(repaired));
     }

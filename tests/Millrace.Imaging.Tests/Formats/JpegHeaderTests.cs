@@ -17,7 +17,7 @@ public sealed class JpegHeaderTests
         var outcome = HeaderProbe.Read(TestHeaders.Jpeg(20_000, 20_000, (byte)frame, scans: 3));
 
         var expected = new ImageHeader(ImageFormat.Jpeg, 20_000, 20_000, 1, progressive, 3);
-        Assert.Equal(expected with { Lossless = frame == 0xC3 }, outcome.Header);
+        Assert.Equal(expected with { Lossless = frame == 0xC3 }, outcome.Value);
     }
 
     [Theory]
@@ -28,7 +28,7 @@ public sealed class JpegHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, (byte)frame));
 
-        Assert.Equal(ProbeFailure.UnsupportedFormat, outcome.Failure);
+        Assert.Equal(ProbeFailure.UnsupportedFormat, outcome.Error?.Failure);
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class JpegHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, 0xC2, ImageHeader.ScansCap + 5));
 
-        Assert.Equal(ImageHeader.ScansCap, outcome.Header?.Scans);
+        Assert.Equal(ImageHeader.ScansCap, outcome.Value?.Scans);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class JpegHeaderTests
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal(new(ImageFormat.Jpeg, 4000, 3000), outcome.Header);
+        Assert.Equal(new(ImageFormat.Jpeg, 4000, 3000), outcome.Value);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class JpegHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Jpeg(40, 30, scans: 2).Raw(TestHeaders.Jpeg(400, 300, scans: 5)));
 
-        Assert.Equal(new(ImageFormat.Jpeg, 40, 30, Scans: 2), outcome.Header);
+        Assert.Equal(new(ImageFormat.Jpeg, 40, 30, Scans: 2), outcome.Value);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class JpegHeaderTests
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal(new(ImageFormat.Jpeg, 40, 30, Scans: 2), outcome.Header);
+        Assert.Equal(new(ImageFormat.Jpeg, 40, 30, Scans: 2), outcome.Value);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class JpegHeaderTests
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal(1, outcome.Header?.Scans);
+        Assert.Equal(1, outcome.Value?.Scans);
     }
 
     [Theory]
@@ -89,8 +89,9 @@ public sealed class JpegHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Jpeg(width, height));
 
-        Assert.Equal(ProbeFailure.Damaged, outcome.Failure);
-        Assert.Equal($"The JPEG header declares invalid dimensions of {width} × {height} pixels.", outcome.Reason);
+        Assert.Equal(ProbeFailure.Damaged, outcome.Error?.Failure);
+        Assert.Equal(
+            $"The JPEG header declares invalid dimensions of {width} × {height} pixels.", outcome.Error?.Reason);
     }
 
     [Fact]
@@ -98,7 +99,7 @@ public sealed class JpegHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Jpeg(10, 10, scans: 0));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG file ends before its first scan."), outcome);
+        Assert.Equal(new(ProbeFailure.Damaged, "The JPEG file ends before its first scan."), outcome.Error);
     }
 
     [Fact]
@@ -108,7 +109,7 @@ public sealed class JpegHeaderTests
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal("The JPEG file has no frame header before its first scan.", outcome.Reason);
+        Assert.Equal("The JPEG file has no frame header before its first scan.", outcome.Error?.Reason);
     }
 
     [Theory]
@@ -120,6 +121,6 @@ public sealed class JpegHeaderTests
 
         var outcome = HeaderProbe.Read(image.AsSpan(0, length));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The JPEG header is truncated."), outcome);
+        Assert.Equal(new(ProbeFailure.Damaged, "The JPEG header is truncated."), outcome.Error);
     }
 }

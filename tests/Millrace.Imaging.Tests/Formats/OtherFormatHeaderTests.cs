@@ -39,8 +39,8 @@ public sealed class OtherFormatHeaderTests
     {
         var outcome = HeaderProbe.Read(bytes);
 
-        Assert.True(outcome.Header is not null, $"{name}: {outcome.Reason}");
-        Assert.Equal(new(format, width, height), outcome.Header);
+        Assert.True(outcome.Value is not null, $"{name}: {outcome.Error?.Reason}");
+        Assert.Equal(new(format, width, height), outcome.Value);
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class OtherFormatHeaderTests
         {
             byte[] bytes = [.. encoding.GetPreamble(), .. encoding.GetBytes(text.TrimStart('\uFEFF'))];
 
-            Assert.Equal(new(ImageFormat.Svg, width, height), HeaderProbe.Read(bytes).Header);
+            Assert.Equal(new(ImageFormat.Svg, width, height), HeaderProbe.Read(bytes).Value);
         }
     }
 
@@ -73,7 +73,7 @@ public sealed class OtherFormatHeaderTests
     [InlineData("see <svg>")]
     [InlineData("BMW is a car")]
     public void Read_WithTextThatResemblesImage_IsUnsupported(string text) =>
-        Assert.Equal(ProbeFailure.UnsupportedFormat, HeaderProbe.Read(Encoding.UTF8.GetBytes(text)).Failure);
+        Assert.Equal(ProbeFailure.UnsupportedFormat, HeaderProbe.Read(Encoding.UTF8.GetBytes(text)).Error?.Failure);
 
     [Theory]
     [MemberData(nameof(Samples))]
@@ -85,25 +85,25 @@ public sealed class OtherFormatHeaderTests
     }
 
     [Fact]
-    public void Read_WithBigTiff_CountsPages() => Assert.Equal(3, HeaderProbe.Read(BigTiff(true, 3)).Header?.Frames);
+    public void Read_WithBigTiff_CountsPages() => Assert.Equal(3, HeaderProbe.Read(BigTiff(true, 3)).Value?.Frames);
 
     [Fact]
     public void Read_WithDecompressionBomb_ReportsDeclaredSize()
     {
-        Assert.Equal(900_000_000, HeaderProbe.Read(Bmp(40, 30_000, 30_000)).Header?.PixelsPerFrame);
-        Assert.Equal(90_000_000_000, HeaderProbe.Read(Psd(2, 300_000, 300_000)).Header?.PixelsPerFrame);
-        Assert.Equal(1_000_000_000_000, HeaderProbe.Read("<svg width='1e6' height='1e6'>"u8).Header?.PixelsPerFrame);
+        Assert.Equal(900_000_000, HeaderProbe.Read(Bmp(40, 30_000, 30_000)).Value?.PixelsPerFrame);
+        Assert.Equal(90_000_000_000, HeaderProbe.Read(Psd(2, 300_000, 300_000)).Value?.PixelsPerFrame);
+        Assert.Equal(1_000_000_000_000, HeaderProbe.Read("<svg width='1e6' height='1e6'>"u8).Value?.PixelsPerFrame);
     }
 
     [Fact]
     public void Read_WithHeic_ChecksEncodedDimensions()
     {
         var photo = HeaderProbe.Read(Corpus.FuzzSeed("probe", "photo.heic"));
-        Assert.Equal(new(ImageFormat.Heic, 2000, 1125), photo.Header);
+        Assert.Equal(new(ImageFormat.Heic, 2000, 1125), photo.Value);
 
         // This file contains 12,000 × 12,000 pixels but declares 8 × 8.
         var outcome = HeaderProbe.Read(Corpus.FuzzSeed("probe", "lying.heic"));
-        Assert.Equal("The HEIC header declares fewer pixels than the encoded image contains.", outcome.Reason);
+        Assert.Equal("The HEIC header declares fewer pixels than the encoded image contains.", outcome.Error?.Reason);
     }
 
     private static byte[] Latin(string text) => Encoding.Latin1.GetBytes(text);

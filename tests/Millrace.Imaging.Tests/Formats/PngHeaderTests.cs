@@ -13,7 +13,7 @@ public sealed class PngHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Png(width, height, interlace));
 
-        Assert.Equal(new(ImageFormat.Png, width, height, 1, interlace == 1), outcome.Header);
+        Assert.Equal(new(ImageFormat.Png, width, height, 1, interlace == 1), outcome.Value);
     }
 
     [Fact]
@@ -21,7 +21,7 @@ public sealed class PngHeaderTests
     {
         var image = TestHeaders.Png(20, 10).U32(8).Text("acTL").U32(5000).U32(0).U32(0);
 
-        Assert.Equal(new(ImageFormat.Png, 20, 10, 5000), HeaderProbe.Read(image).Header);
+        Assert.Equal(new(ImageFormat.Png, 20, 10, 5000), HeaderProbe.Read(image).Value);
     }
 
     [Theory]
@@ -31,13 +31,13 @@ public sealed class PngHeaderTests
     [InlineData(1, 0xFFFFFFFF)]
     public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Png(width, height)).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Png(width, height)).Error?.Failure);
     }
 
     [Fact]
     public void Read_WhenInterlacingIsUnknown_IsDamaged()
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Png(1, 1, 2)).Failure);
+        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Png(1, 1, 2)).Error?.Failure);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class PngHeaderTests
 
         var outcome = HeaderProbe.Read(image);
 
-        Assert.Equal("The PNG file does not begin with an IHDR chunk.", outcome.Reason);
+        Assert.Equal("The PNG file does not begin with an IHDR chunk.", outcome.Error?.Reason);
     }
 
     [Fact]
@@ -57,6 +57,6 @@ public sealed class PngHeaderTests
 
         var outcome = HeaderProbe.Read(image.AsSpan(0, 32));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The PNG header is truncated."), outcome);
+        Assert.Equal(new(ProbeFailure.Damaged, "The PNG header is truncated."), outcome.Error);
     }
 }

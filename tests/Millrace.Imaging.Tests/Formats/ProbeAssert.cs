@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Primitives;
 
 namespace Millrace.Imaging.Tests.Formats;
 
@@ -6,16 +7,14 @@ namespace Millrace.Imaging.Tests.Formats;
 internal static class ProbeAssert
 {
     /// <summary>Asserts that the outcome has either a header with values in range or a failure with a reason.</summary>
-    public static void Valid(ProbeOutcome outcome)
+    public static void Valid(Result<ImageHeader, ProbeError> outcome)
     {
-        if (outcome.Header is not { } header)
+        if (!outcome.IsSuccess)
         {
-            Assert.NotNull(outcome.Failure);
-            Assert.EndsWith(".", outcome.Reason, StringComparison.Ordinal);
+            Assert.EndsWith(".", outcome.Error.Reason, StringComparison.Ordinal);
             return;
         }
-        Assert.Null(outcome.Failure);
-        Assert.Equal("", outcome.Reason);
+        var header = outcome.Value;
         Assert.True(header.Width > 0 && header.Height > 0);
         Assert.InRange(header.Frames, 1, ImageHeader.FramesCap);
         Assert.InRange(header.Scans, 1, ImageHeader.ScansCap);

@@ -28,5 +28,5 @@ public sealed class ShapeProbeTests
     public void AddShape_WithUprightImage_LeavesTheHeaderUnchanged() => Assert.Null(ReadShape(TestHeaders.Png(20, 10)));
 
     private static ImageShape? ReadShape(ReadOnlySpan<byte> bytes) =>
-        ShapeProbe.AddShape(HeaderProbe.Read(bytes).Header!, bytes).Shape;
+        ShapeProbe.AddShape(HeaderProbe.Read(bytes).Value!, bytes).Shape;
 }

@@ -14,7 +14,7 @@ public sealed class TiffHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Tiff(littleEndian, 3, 4000, 300, wide));
 
-        Assert.Equal(new(ImageFormat.Tiff, 4000, 300, 3), outcome.Header);
+        Assert.Equal(new(ImageFormat.Tiff, 4000, 300, 3), outcome.Value);
     }
 
     [Theory]
@@ -27,7 +27,7 @@ public sealed class TiffHeaderTests
         var first = HeaderProbe.Read(TestHeaders.Tiff(true, pages, 9, 9, false, last: 8));
         var itself = HeaderProbe.Read(TestHeaders.Tiff(true, pages, 9, 9, false, last: 8 + ((pages - 1) * 30)));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The page directories of the TIFF file form a loop."), first);
+        Assert.Equal(new(ProbeFailure.Damaged, "The page directories of the TIFF file form a loop."), first.Error);
         Assert.Equal(first, itself);
     }
 
@@ -36,7 +36,7 @@ public sealed class TiffHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Tiff(true, ImageHeader.FramesCap + 7, 9, 9, false));
 
-        Assert.Equal(ImageHeader.FramesCap, outcome.Header?.Frames);
+        Assert.Equal(ImageHeader.FramesCap, outcome.Value?.Frames);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class TiffHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Tiff(false, 2, 9, 9, false, last: 0xFFFFFFF0));
 
-        Assert.Equal(2, outcome.Header?.Frames);
+        Assert.Equal(2, outcome.Value?.Frames);
     }
 
     [Theory]
@@ -53,7 +53,8 @@ public sealed class TiffHeaderTests
     [InlineData(0xFFFFFFFF, 9)]
     public void Read_WithInvalidDimension_IsDamaged(long width, long height)
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Tiff(true, 1, width, height, true)).Failure);
+        Assert.Equal(
+            ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Tiff(true, 1, width, height, true)).Error?.Failure);
     }
 
     [Fact]
@@ -62,7 +63,8 @@ public sealed class TiffHeaderTests
         var file = new ByteBuilder(littleEndian: true).Text("II").U16(42).U32(8).U16(1)
             .Raw(TestHeaders.TiffEntry(true, 256, 20, false)).U32(0);
 
-        Assert.Equal("The first page of the TIFF file does not specify a height.", HeaderProbe.Read(file).Reason);
+        Assert.Equal(
+            "The first page of the TIFF file does not specify a height.", HeaderProbe.Read(file).Error?.Reason);
     }
 
     [Fact]
@@ -72,6 +74,6 @@ public sealed class TiffHeaderTests
 
         var outcome = HeaderProbe.Read(file.AsSpan(0, file.Length - 6));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The TIFF header is truncated."), outcome);
+        Assert.Equal(new(ProbeFailure.Damaged, "The TIFF header is truncated."), outcome.Error);
     }
 }

@@ -32,12 +32,12 @@ public sealed class UnsupportedFormatsTests
 
         var reason = $"{name} is not supported. The supported formats are "
             + "JPEG, PNG, WebP, AVIF, GIF, TIFF, HEIC, JPEG XL, BMP, ICO, SVG, PSD and PDF.";
-        Assert.Equal(new(null, ProbeFailure.UnsupportedFormat, reason), outcome);
+        Assert.Equal(new(ProbeFailure.UnsupportedFormat, reason), outcome.Error);
     }
 
     [Fact]
     public void Read_WithNoBytes_IsEmpty()
     {
-        Assert.Equal(new(null, ProbeFailure.Empty, "The image is empty."), HeaderProbe.Read([]));
+        Assert.Equal(new(ProbeFailure.Empty, "The image is empty."), HeaderProbe.Read([]).Error);
     }
 }

@@ -12,7 +12,7 @@ public sealed class WebpHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(width, height)));
 
-        Assert.Equal(new(ImageFormat.Webp, width, height), outcome.Header);
+        Assert.Equal(new(ImageFormat.Webp, width, height), outcome.Value);
     }
 
     [Theory]
@@ -23,7 +23,7 @@ public sealed class WebpHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossless(width, height)));
 
-        Assert.Equal(new(ImageFormat.Webp, width, height), outcome.Header);
+        Assert.Equal(new(ImageFormat.Webp, width, height), outcome.Value);
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class WebpHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpCanvas(1 << 24, 1 << 24, 0)));
 
-        Assert.Equal(new(ImageFormat.Webp, 1 << 24, 1 << 24), outcome.Header);
+        Assert.Equal(new(ImageFormat.Webp, 1 << 24, 1 << 24), outcome.Value);
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class WebpHeaderTests
         var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x02), TestHeaders.Chunk("ANIM", new byte[6]));
         file.Repeat(frames, TestHeaders.Chunk("ANMF", [1, 2, 3]));
 
-        Assert.Equal(new(ImageFormat.Webp, 20, 10, told), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Webp, 20, 10, told), HeaderProbe.Read(file).Value);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class WebpHeaderTests
     {
         var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x10)).Repeat(3, TestHeaders.Chunk("ANMF", [1, 2]));
 
-        Assert.Equal(1, HeaderProbe.Read(file).Header?.Frames);
+        Assert.Equal(1, HeaderProbe.Read(file).Value?.Frames);
     }
 
     /// <summary>
@@ -63,13 +63,14 @@ public sealed class WebpHeaderTests
     {
         var file = TestHeaders.Webp(TestHeaders.WebpCanvas(20, 10, 0x02)).Text("ANIM").U32(size).Raw(new byte[20]);
 
-        Assert.Equal(new(ImageFormat.Webp, 20, 10), HeaderProbe.Read(file).Header);
+        Assert.Equal(new(ImageFormat.Webp, 20, 10), HeaderProbe.Read(file).Value);
     }
 
     [Fact]
     public void Read_WhenLossyDimensionIsZero_IsDamaged()
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(0, 9))).Failure);
+        Assert.Equal(
+            ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(0, 9))).Error?.Failure);
     }
 
     [Fact]
@@ -77,7 +78,7 @@ public sealed class WebpHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Webp(TestHeaders.WebpLossy(9, 9, tag: 1)));
 
-        Assert.Equal("The WebP data does not begin with a key frame.", outcome.Reason);
+        Assert.Equal("The WebP data does not begin with a key frame.", outcome.Error?.Reason);
     }
 
     [Theory]
@@ -89,12 +90,13 @@ public sealed class WebpHeaderTests
     {
         var outcome = HeaderProbe.Read(TestHeaders.Webp().Text(kind).Raw(1, 0, 0));
 
-        Assert.Equal(new(null, ProbeFailure.Damaged, "The WebP header is truncated."), outcome);
+        Assert.Equal(new(ProbeFailure.Damaged, "The WebP header is truncated."), outcome.Error);
     }
 
     [Fact]
     public void Read_WhenFirstChunkIsNotImage_IsDamaged()
     {
-        Assert.Equal(ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Webp(TestHeaders.Chunk("EXIF", [1]))).Failure);
+        Assert.Equal(
+            ProbeFailure.Damaged, HeaderProbe.Read(TestHeaders.Webp(TestHeaders.Chunk("EXIF", [1]))).Error?.Failure);
     }
 }

@@ -66,5 +66,5 @@ public sealed class SharedDecodeTests
     }
 
     private static Transform?[] Parsed(IEnumerable<string> transforms) =>
-        [.. transforms.Select(text => TransformParser.Parse(text).Transform)];
+        [.. transforms.Select(text => TransformParser.Parse(text).Value?.Transform)];
 }

@@ -30,7 +30,7 @@ public sealed class ConversionStepsTests
     [InlineData("width=50&padding=1", false)]
     public void AllHave_WithAPlan_CountsOnlyABorderThatExists(string query, bool expected)
     {
-        var transform = TransformParser.Parse(query).Transform!;
+        var transform = TransformParser.Parse(query).Value!.Transform;
         var plan = Geometry.PlanScale(transform, 100, 100);
 
         Assert.Equal(expected, ConversionSteps.AllHave(StepTraits.SubsamplesEarly, transform, plan));
@@ -48,5 +48,5 @@ public sealed class ConversionStepsTests
     [InlineData("max-bytes=5000&rotate=10", 2)]
     [InlineData("watermark=upload&watermark2=text:a", 2)]
     public void CountCopies_CountsASharedBufferOnce(string query, int expected) =>
-        Assert.Equal(expected, ConversionSteps.CountCopies(TransformParser.Parse(query).Transform!));
+        Assert.Equal(expected, ConversionSteps.CountCopies(TransformParser.Parse(query).Value!.Transform));
 }

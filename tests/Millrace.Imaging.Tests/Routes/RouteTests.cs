@@ -33,7 +33,8 @@ public sealed class RouteTests
     [InlineData("bmp", "width=300&format=jpeg", "fast_encoder", "source_format")]
     public void Choose_NamesTheRouteAndTheFirstReason(string source, string query, string name, string reason)
     {
-        var (transform, format) = (TransformParser.Parse(query).Transform!, ImageFormats.ParseSource(source)!.Value);
+        var transform = TransformParser.Parse(query).Value!.Transform;
+        var format = ImageFormats.ParseSource(source)!.Value;
 
         var route = Route.Choose(transform, new(new(format, 2000, 1500), transform.GetOutputFormat(format)));
 

@@ -27,7 +27,7 @@ public sealed class SvgSanitizerTests
     [InlineData("<style>g{mask:url(data:image/svg+xml;evil)}</style>", ImageWarnings.SvgCss)]
     public void Sanitize_WithActiveContent_RemovesAndReportsIt(string content, ImageWarnings warning)
     {
-        var document = SvgSanitizer.Sanitize(Svg(content), BytesMax).Document!;
+        var document = SvgSanitizer.Sanitize(Svg(content), BytesMax).Value!;
 
         Assert.DoesNotContain("evil", Encoding.UTF8.GetString(document.ToBytes()), StringComparison.Ordinal);
         Assert.Equal(warning, document.Warnings);
@@ -41,7 +41,7 @@ public sealed class SvgSanitizerTests
     {
         var start = Encoding.ASCII.GetBytes($"<?xml version='1.1' encoding='{encoding}'?><svg><text>");
 
-        var document = SvgSanitizer.Sanitize([.. start, .. text, .. "</text></svg>"u8], BytesMax).Document!;
+        var document = SvgSanitizer.Sanitize([.. start, .. text, .. "</text></svg>"u8], BytesMax).Value!;
 
         Assert.Contains($">{expected}<", Encoding.UTF8.GetString(document.ToBytes()), StringComparison.Ordinal);
     }
@@ -66,8 +66,8 @@ public sealed class SvgSanitizerTests
     [Fact]
     public void Probe_WithGzip_AcceptsOnlySvg()
     {
-        Assert.Equal(new(ImageFormat.Svg, 96, 9), HeaderProbe.Read(Compress(Svg(""))).Header);
-        Assert.Equal(ProbeFailure.UnsupportedFormat, HeaderProbe.Read(Compress(Compress(Svg("")))).Failure);
+        Assert.Equal(new(ImageFormat.Svg, 96, 9), HeaderProbe.Read(Compress(Svg(""))).Value);
+        Assert.Equal(ProbeFailure.UnsupportedFormat, HeaderProbe.Read(Compress(Compress(Svg("")))).Error?.Failure);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class SvgSanitizerTests
         }
     }
 
-    private static ConversionFailure? GetFailure(byte[] bytes) => SvgSanitizer.Sanitize(bytes, BytesMax).Failure;
+    private static ConversionFailure? GetFailure(byte[] bytes) => SvgSanitizer.Sanitize(bytes, BytesMax).Error?.Failure;
 
     private static string Repeat(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
 

@@ -17,13 +17,14 @@ public sealed class CanonicalTransformTests
         {
             var resolved = CanonicalTransform.WithFormat(transform, format);
 
-            Assert.Equal(resolved, TransformParser.Parse(resolved.ToString()).Transform);
+            Assert.Equal(resolved, TransformParser.Parse(resolved.ToString()).Value?.Transform);
         }, iter: 10_000);
 
     [Fact]
     public void WithFormat_DropsUnsupportedOptions()
     {
-        var transform = TransformParser.Parse("format=auto&progressive=1&quality=70&lossless=1&frames=3").Transform!;
+        var transform = TransformParser.Parse("format=auto&progressive=1&quality=70&lossless=1&frames=3")
+            .Value!.Transform;
 
         var texts = ImageFormats.OutputFormats.Select(
             format => CanonicalTransform.WithFormat(transform, format).ToString());
@@ -48,9 +49,9 @@ public sealed class CanonicalTransformTests
     public void WithFormat_MatchesExplicitFormat()
     {
         var resolved = CanonicalTransform.WithFormat(
-            TransformParser.Parse("format=auto&width=300").Transform!, ImageFormat.Webp);
+            TransformParser.Parse("format=auto&width=300").Value!.Transform, ImageFormat.Webp);
 
-        Assert.Equal(TransformParser.Parse("format=webp&width=300").Transform, resolved);
+        Assert.Equal(TransformParser.Parse("format=webp&width=300").Value?.Transform, resolved);
     }
 
     [Fact]

@@ -24,5 +24,6 @@ public sealed class DecodeSizeTests
         Assert.Equal(1, Shrink(ImageFormat.Png, 4000, 3000, "width=10"));
 
     private static int Shrink(ImageFormat format, int width, int height, string query) =>
-        DecodeSize.GetShrinkFactor(new ImageHeader(format, width, height), TransformParser.Parse(query).Transform!);
+        DecodeSize.GetShrinkFactor(
+            new ImageHeader(format, width, height), TransformParser.Parse(query).Value!.Transform);
 }

@@ -27,14 +27,14 @@ public sealed class GeometryRegionTests
     public void GetCropRegion_MatchesExamples(string query, int x, int y, int width, int height) =>
         Assert.Equal(
             new PixelRectangle(x, y, width, height),
-            Geometry.GetCropRegion(TransformParser.Parse(query).Transform!, 100, 80));
+            Geometry.GetCropRegion(TransformParser.Parse(query).Value!.Transform, 100, 80));
 
     [Theory]
     [InlineData("crop=100,0,5,5")]
     [InlineData("crop=0,80,5,5")]
     public void GetCropRegion_WhenOutsideImage_ReturnsNull(string query)
     {
-        var transform = TransformParser.Parse(query).Transform!;
+        var transform = TransformParser.Parse(query).Value!.Transform;
 
         Assert.Null(Geometry.GetCropRegion(transform, 100, 80));
         Assert.Equal((0L, 0, 0), Geometry.GetResultSize(transform, 100, 80));
@@ -50,12 +50,12 @@ public sealed class GeometryRegionTests
     public void GetResultSize_IncludesRotationAndPadding(string query, int width, int height) =>
         Assert.Equal(
             ((long)width * height, width, height),
-            Geometry.GetResultSize(TransformParser.Parse(query).Transform!, 2000, 1125));
+            Geometry.GetResultSize(TransformParser.Parse(query).Value!.Transform, 2000, 1125));
 
     [Fact]
     public void GetResultSize_OnOverflow_Saturates()
     {
-        var transform = TransformParser.Parse("width=65535&enlarge=1").Transform!;
+        var transform = TransformParser.Parse("width=65535&enlarge=1").Value!.Transform;
 
         var (pixels, width, height) = Geometry.GetResultSize(transform, 1, 65_535);
 
@@ -70,7 +70,7 @@ public sealed class GeometryRegionTests
     [InlineData("&watermark-gravity=10%25,50%25", 100, 50, 50, 275)]
     public void GetWatermarkRegion_MatchesExamples(string query, int width, int height, int x, int y)
     {
-        var mark = TransformParser.Parse("watermark=upload" + query).Transform!.Watermark!;
+        var mark = TransformParser.Parse("watermark=upload" + query).Value!.Transform.Watermark!;
 
         Assert.Equal(new PixelRectangle(x, y, width, height), Geometry.GetWatermarkRegion(mark, 1000, 600, 100, 50));
     }

@@ -134,7 +134,7 @@ public sealed class GeometryTests
     [InlineData("", 7, 9, "7x9 7x9 7x9")]
     public void PlanScale_MatchesExamples(string query, int width, int height, string expected)
     {
-        var plan = Geometry.PlanScale(TransformParser.Parse(query).Transform!, width, height);
+        var plan = Geometry.PlanScale(TransformParser.Parse(query).Value!.Transform, width, height);
 
         Assert.Equal(expected, $"{plan.ScaledWidth}x{plan.ScaledHeight} {plan.CropWidth}x{plan.CropHeight} "
             + $"{plan.CanvasWidth}x{plan.CanvasHeight}");
@@ -160,7 +160,7 @@ public sealed class GeometryTests
     public void GetPosition_WithOffsets_MovesAwayFromEdge(string gravity, int left, int top)
     {
         var parsed = TransformParser.Parse([new("width", "1"), new("height", "1"), new("fit", "cover"),
-            new("gravity", gravity)]).Transform!;
+            new("gravity", gravity)]).Value!.Transform;
 
         Assert.Equal((left, top), Geometry.GetPosition(parsed.Gravity, 100, 200, 50, 100));
         Assert.Equal(gravity, TransformParameters.Find("gravity")!.Write(parsed));

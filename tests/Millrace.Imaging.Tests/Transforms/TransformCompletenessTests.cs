@@ -20,7 +20,7 @@ public sealed class TransformCompletenessTests
     [Fact]
     public void CanonicalText_ForEveryExample_ParsesToTheSameTransform() => Assert.All(TransformExamples.All, example =>
         Assert.True(
-            TransformParser.Parse(example.Transform.ToString()).Transform == example.Transform,
+            TransformParser.Parse(example.Transform.ToString()).Value?.Transform == example.Transform,
             $"'{example.Query}' has the canonical text '{example.Transform}', which parses to a different transform."));
 
     private static void AssertAllSet<T>(T defaults, Func<Transform, T?> select)

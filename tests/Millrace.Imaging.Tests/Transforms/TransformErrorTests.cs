@@ -62,7 +62,7 @@ public sealed class TransformErrorTests
     {
         foreach (var value in values)
         {
-            var refusal = TransformParser.Parse([new(name, value)]).Refusal;
+            var refusal = TransformParser.Parse([new(name, value)]).Error;
 
             Assert.Equal(new TransformError(name, value, TransformParameters.Find(name)!.Allowed), refusal);
         }
@@ -136,7 +136,7 @@ public sealed class TransformErrorTests
         "more than one frame only when the output format is webp, gif or png")]
     public void Parse_WithConflictingParameters_ReportsRequirement(
         string query, string name, string value, string allowed) =>
-        Assert.Equal(new TransformError(name, value, allowed), TransformParser.Parse(query).Refusal);
+        Assert.Equal(new TransformError(name, value, allowed), TransformParser.Parse(query).Error);
 
     [Theory]
     [InlineData("quality=80&lossless=1&progressive=1&effort=9&frames=2")]
@@ -145,5 +145,5 @@ public sealed class TransformErrorTests
     [InlineData("format=avif&lossless=1&effort=0")]
     [InlineData("dpr=0.1&padding=1")]
     public void Parse_WhenOptionCanHaveEffect_AcceptsOption(string query) =>
-        Assert.NotNull(TransformParser.Parse(query).Transform);
+        Assert.NotNull(TransformParser.Parse(query).Value?.Transform);
 }

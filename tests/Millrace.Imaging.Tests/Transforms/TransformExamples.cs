@@ -21,7 +21,7 @@ internal static class TransformExamples
            from value in parameter.Choices.Append(parameter.Example).Distinct()
            from context in Contexts
            let query = $"{context}&{parameter.Name}={Uri.EscapeDataString(value)}".TrimStart('&')
-           let transform = TransformParser.Parse(query).Transform
+           let transform = TransformParser.Parse(query).Value?.Transform
            where transform is not null
            select (query, transform),
     ];

@@ -150,7 +150,7 @@ internal static class TransformGen
 
     /// <summary>Valid transforms, as returned by the parser.</summary>
     public static Gen<Transform> Transforms { get; } =
-        Query.Select(query => TransformParser.Parse(query).Transform).Where(t => t is not null).Select(t => t!);
+        Query.Select(query => TransformParser.Parse(query).Value?.Transform).Where(t => t is not null).Select(t => t!);
 
     private static Gen<string[]> Combine(IEnumerable<Gen<string>> gens) => gens.Aggregate(
         Gen.Const(Array.Empty<string>()), (all, next) => Gen.Select(all, next, (a, b) => (string[])[.. a, b]));

@@ -40,7 +40,7 @@ public sealed class TransformParametersTests
         var query = string.Join('&', [.. company, $"{p.Name}={Uri.EscapeDataString(p.Example)}"]);
         var parsing = TransformParser.Parse(query);
 
-        Assert.Null(parsing.Refusal);
+        Assert.Null(parsing.Error);
     });
 
     [Fact]

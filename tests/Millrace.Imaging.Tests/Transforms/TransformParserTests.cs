@@ -12,8 +12,8 @@ public sealed class TransformParserTests
         {
             var parsing = TransformParser.Parse(query);
 
-            Assert.True(parsing.Transform is null ^ parsing.Refusal is null);
-            Assert.NotNull(parsing.Transform?.ToString() ?? parsing.Refusal?.ToString());
+            Assert.True(parsing.Value?.Transform is null ^ parsing.Error is null);
+            Assert.NotNull(parsing.Value?.Transform.ToString() ?? parsing.Error?.ToString());
         }, iter: 20_000);
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class TransformParserTests
         {
             var parsing = TransformParser.Parse([new(name, value)]);
 
-            if (parsing.Refusal is { } refusal) Assert.Equal(name, refusal.Parameter);
+            if (parsing.Error is { } refusal) Assert.Equal(name, refusal.Parameter);
         }, iter: 20_000);
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class TransformParserTests
             Color = ColorPolicy.Keep,
             FramesMax = 5,
         };
-        Assert.Equal(expected, parsing.Transform);
+        Assert.Equal(expected, parsing.Value?.Transform);
     }
 
     [Theory]
@@ -77,7 +77,7 @@ public sealed class TransformParserTests
     [InlineData("fit=inside&enlarge=false&extend=false&dpr=1&gravity=center&watermark-margin=0&watermark-opacity=100")]
     [InlineData("progressive=false&lossless=0&animation=keep")]
     public void Parse_WithOnlyDefaults_ReturnsEmptyTransform(string query) =>
-        Assert.Equal(Transform.None, TransformParser.Parse(query).Transform);
+        Assert.Equal(Transform.None, TransformParser.Parse(query).Value?.Transform);
 
     [Fact]
     public void Parse_WithEscapesAndPlusSigns_DecodesThem()
@@ -87,7 +87,7 @@ public sealed class TransformParserTests
         Assert.Equal(
             new TransformError(
                 "fit", " inside", "inside, cover, contain, fill, stretch, cover-down, auto, outside or scale-down"),
-            parsing.Refusal);
+            parsing.Error);
     }
 
     [Theory]
@@ -98,12 +98,12 @@ public sealed class TransformParserTests
     [InlineData("width=%ff", "width", "%ff")]
     public void Parse_WithMalformedEscape_ReportsEncodingError(string query, string name, string value) => Assert.Equal(
         new TransformError(name, value, "percent-encoded UTF-8, with a literal percent sign written as %25"),
-        TransformParser.Parse(query).Refusal);
+        TransformParser.Parse(query).Error);
 
     [Fact]
     public void Parse_WithUnknownParameter_ListsKnownParameters()
     {
-        var refusal = TransformParser.Parse("Width=300").Refusal!;
+        var refusal = TransformParser.Parse("Width=300").Error!;
 
         Assert.Equal("Width", refusal.Parameter);
         Assert.All(TransformParameters.All, p => Assert.Contains(p.Name, refusal.Allowed, StringComparison.Ordinal));
@@ -116,7 +116,7 @@ public sealed class TransformParserTests
     [InlineData("fm", "format")]
     public void Parse_WithUnknownParameter_SuggestsSimilarName(string name, string meant)
     {
-        var refusal = TransformParser.Parse($"{name}=300").Refusal!;
+        var refusal = TransformParser.Parse($"{name}=300").Error!;
 
         Assert.Equal($"Unknown parameter '{name}'. Did you mean '{meant}'?", refusal.ToString());
     }
@@ -125,20 +125,20 @@ public sealed class TransformParserTests
     [InlineData("format=JPG", "format=jpeg")]
     [InlineData("width=9&height=9&fit=Cover", "width=9&height=9&fit=cover")]
     public void Parse_WithUppercaseValue_AcceptsValue(string query, string canonical) =>
-        Assert.Equal(canonical, TransformParser.Parse(query).Transform?.ToString());
+        Assert.Equal(canonical, TransformParser.Parse(query).Value?.Transform.ToString());
 
     [Fact]
     public void Parse_WithDuplicateParameter_RejectsSecondValue() => Assert.Equal(
         "width: '301' is not allowed; use each parameter only once.",
-        TransformParser.Parse("width=300&width=301").Refusal!.ToString());
+        TransformParser.Parse("width=300&width=301").Error!.ToString());
 
     [Fact]
     public void Parse_WhenTooLong_ReportsLimitAndTruncatesValue()
     {
         var value = new string('1', TransformParser.QueryLengthMax);
 
-        var query = TransformParser.Parse("width=" + value).Refusal!;
-        var pair = TransformParser.Parse([new("width", value)]).Refusal!;
+        var query = TransformParser.Parse("width=" + value).Error!;
+        var pair = TransformParser.Parse([new("width", value)]).Error!;
 
         Assert.Equal(new TransformError("query", ("width=" + value)[..100], "at most 4096 characters in total"), query);
         Assert.Equal(new TransformError("width", value[..100], "at most 4096 characters in total"), pair);

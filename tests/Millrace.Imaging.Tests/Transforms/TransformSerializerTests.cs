@@ -12,8 +12,8 @@ public sealed class TransformSerializerTests
 
         var parsing = TransformParser.Parse(text);
 
-        Assert.Equal(transform, parsing.Transform);
-        Assert.Equal(text, TransformSerializer.Write(parsing.Transform!));
+        Assert.Equal(transform, parsing.Value?.Transform);
+        Assert.Equal(text, TransformSerializer.Write(parsing.Value!.Transform));
     }, iter: 20_000);
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class TransformSerializerTests
     {
         var parsing = TransformParser.Parse(query);
 
-        Assert.Null(parsing.Refusal);
-        Assert.Equal(canonical, parsing.Transform!.ToString());
+        Assert.Null(parsing.Error);
+        Assert.Equal(canonical, parsing.Value!.Transform.ToString());
     }
 }

@@ -32,5 +32,5 @@ public sealed class WatermarkLayoutTests
     }
 
     private static Watermark Mark(string query) =>
-        TransformParser.Parse($"watermark=upload&{query}").Transform!.Watermark!;
+        TransformParser.Parse($"watermark=upload&{query}").Value!.Transform.Watermark!;
 }

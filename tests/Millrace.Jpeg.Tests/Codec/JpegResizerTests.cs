@@ -29,7 +29,7 @@ public sealed class JpegResizerTests
         var resized = Shrink(Corpus.Read(name), 120);
 
         Assert.NotNull(resized);
-        var header = HeaderProbe.Read(resized).Header;
+        var header = HeaderProbe.Read(resized).Value;
         Assert.Equal((ImageFormat.Jpeg, 120, false), (header!.Format, header.Width, header.Progressive));
     }
 
@@ -71,9 +71,9 @@ public sealed class JpegResizerTests
             {
                 var source = (seed == Seeds.Length ? Small : Seeds[seed]).ToArray();
                 foreach (var (at, value) in changes) source[at % source.Length] = value;
-                if (HeaderProbe.Read(source).Header is not { PixelsPerFrame: < 1_000_000 }) return;
+                if (HeaderProbe.Read(source).Value is not { PixelsPerFrame: < 1_000_000 }) return;
 
-                if (Shrink(source, 9) is { } resized) Assert.Equal(9, HeaderProbe.Read(resized).Header?.Width);
+                if (Shrink(source, 9) is { } resized) Assert.Equal(9, HeaderProbe.Read(resized).Value?.Width);
             },
             iter: 20_000);
 

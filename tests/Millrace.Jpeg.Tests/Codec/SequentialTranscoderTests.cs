@@ -107,7 +107,7 @@ public sealed class SequentialTranscoderTests
     private static void AssertRewritten(byte[] source, byte[]? rewritten)
     {
         Assert.NotNull(rewritten);
-        var (before, after) = (HeaderProbe.Read(source).Header, HeaderProbe.Read(rewritten).Header);
+        var (before, after) = (HeaderProbe.Read(source).Value, HeaderProbe.Read(rewritten).Value);
         Assert.Equal(before! with { Progressive = false, Scans = 1 }, after);
     }
 }

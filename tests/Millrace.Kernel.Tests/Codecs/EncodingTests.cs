@@ -90,9 +90,9 @@ public sealed class EncodingTests(Kernels kernels)
         var plain = await kernels.ConvertAsync(Photo, "width=200&format=jpeg");
         var progressive = await kernels.ConvertAsync(Photo, "width=200&format=jpeg&progressive=true");
 
-        Assert.False(HeaderProbe.Read(plain.Bytes).Header!.Progressive);
+        Assert.False(HeaderProbe.Read(plain.Bytes).Value!.Progressive);
         Assert.Contains("\xFF\xC2", System.Text.Encoding.Latin1.GetString(progressive.Bytes), StringComparison.Ordinal);
-        Assert.True(HeaderProbe.Read(progressive.Bytes).Header!.Scans > 1);
+        Assert.True(HeaderProbe.Read(progressive.Bytes).Value!.Scans > 1);
         Assert.True(Raster.From(progressive.Bytes).Error(Raster.From(plain.Bytes)) < 1);
     }
 
@@ -104,8 +104,8 @@ public sealed class EncodingTests(Kernels kernels)
         var plain = await kernels.ConvertAsync(Photo, "width=200&format=" + format);
         var interlaced = await kernels.ConvertAsync(Photo, $"width=200&progressive=true&format={format}");
 
-        Assert.False(HeaderProbe.Read(plain.Bytes).Header!.Progressive);
-        Assert.True(HeaderProbe.Read(interlaced.Bytes).Header!.Progressive);
+        Assert.False(HeaderProbe.Read(plain.Bytes).Value!.Progressive);
+        Assert.True(HeaderProbe.Read(interlaced.Bytes).Value!.Progressive);
         Assert.Equal(0, Raster.From(interlaced.Bytes).Error(Raster.From(plain.Bytes)));
     }
 

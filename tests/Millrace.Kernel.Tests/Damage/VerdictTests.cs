@@ -54,13 +54,13 @@ public sealed class VerdictTests(Kernels kernels)
         {
             // A drawing has one shape for each pixel.
             var intact = mode.Encode(mode.Format == "svg" ? Picture.Crop(0, 0, 24, 12) : Picture);
-            var (size, random) = (HeaderProbe.Read(intact).Header!.PixelsPerFrame, new Random(intact.Length));
+            var (size, random) = (HeaderProbe.Read(intact).Value!.PixelsPerFrame, new Random(intact.Length));
             Assert.Equal([Verdicts.Accepted], (await Verdicts.CollectAsync(kernels, intact)).Values.Distinct());
             for (var i = 0; i < places; i++)
             {
                 var (change, file) = Damage(intact, i, random);
                 // Other dimensions can exceed a limit in only some of the requests.
-                if (HeaderProbe.Read(file).Header is { } header && header.PixelsPerFrame != size) continue;
+                if (HeaderProbe.Read(file).Value is { } header && header.PixelsPerFrame != size) continue;
                 var verdicts = (await Verdicts.CollectAsync(kernels, file)).ToLookup(one => one.Value, one => one.Key);
                 if (!verdicts.Contains(Verdicts.Accepted)) rejected++;
                 if (verdicts.Count == 1) continue;

@@ -21,7 +21,7 @@ public sealed class AnimatedAvifTests(Kernels kernels)
 
         var frames = Raster.Frames((await kernels.ConvertAsync(avif, "width=20&format=webp&lossless=true")).Bytes);
 
-        Assert.Equal((3, 3), (HeaderProbe.Read(avif).Header!.Frames, frames.Count));
+        Assert.Equal((3, 3), (HeaderProbe.Read(avif).Value!.Frames, frames.Count));
         Assert.All(frames, (frame, i) => ColorAssert.Near(Colors[i] with { Alpha = alpha }, frame[19, 5], 4));
     }
 

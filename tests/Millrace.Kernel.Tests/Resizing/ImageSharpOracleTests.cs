@@ -36,7 +36,7 @@ public sealed class ImageSharpOracleTests(Kernels kernels)
             var (source, steps) = (CreateGrid(orientation: i % 5 == 0 ? 1 + (i % 8) : 0), CreateSteps());
             var target = $"/a?{string.Join('&', steps.Select(step => step.Query))}&format=png";
             var parsed = dialect.Parse(target, new([], 32) { AllowsUnsigned = true }, new() { BaseUrl = "local:///" });
-            var header = ShapeProbe.AddShape(HeaderProbe.Read(source).Header!, source);
+            var header = ShapeProbe.AddShape(HeaderProbe.Read(source).Value!, source);
             using var expected = Image.Load<Rgba32>(source);
             expected.Mutate(image => image.AutoOrient());
             foreach (var step in steps) expected.Mutate(step.Apply);

@@ -40,7 +40,7 @@ public sealed class SvgInputTests(Kernels kernels)
 
         var result = await kernels.ConvertAsync(svg, "");
 
-        Assert.Equal(HeaderProbe.Read(svg).Header, new(ImageFormat.Svg, result.Width, result.Height));
+        Assert.Equal(HeaderProbe.Read(svg).Value, new(ImageFormat.Svg, result.Width, result.Height));
     }
 
     [Theory]

@@ -19,7 +19,7 @@ public sealed class SvgPropertyTests
 
         var original = Show(drawings);
         var prepared = Show(drawings.Select(Prepare));
-        var sanitized = Show(drawings.Select(svg => SvgSanitizer.Sanitize(svg, 1 << 20).Document!.ToBytes()));
+        var sanitized = Show(drawings.Select(svg => SvgSanitizer.Sanitize(svg, 1 << 20).Value!.ToBytes()));
 
         Assert.InRange(original.Count(cell => cell.Deviation() > 1), drawings.Length / 2, drawings.Length);
         Assert.All(Enumerable.Range(0, drawings.Length), seed =>
@@ -33,7 +33,7 @@ public sealed class SvgPropertyTests
 
     private static byte[] Prepare(byte[] svg)
     {
-        var document = new SvgReader(1 << 20).Read(svg).Document!;
+        var document = new SvgReader(1 << 20).Read(svg).Value!;
         new SvgNormalizer().Normalize(document);
         return document.ToBytes();
     }

@@ -29,7 +29,7 @@ public sealed class VideoBrowserTests(VideoKernels kernels) : IClassFixture<Vide
         {
             var clip = clips[row.Index].Clip;
             var still = await kernels.RasterAsync(clip, "video-second=0&format=png&background=fff");
-            Assert.Equal(still.Width, HeaderProbe.Read(clip).Header!.Width);
+            Assert.Equal(still.Width, HeaderProbe.Read(clip).Value!.Width);
             foreach (var (x, y) in Points)
             {
                 ColorAssert.Near(

@@ -133,7 +133,7 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     {
         var clip = Draw("color=red@0.5:64x64:d=0.04,format=rgba", container, options);
 
-        var header = ContentHeuristics.Complete(HeaderProbe.Read(clip).Header!, Cut(clip, "1", false));
+        var header = ContentHeuristics.Complete(HeaderProbe.Read(clip).Value!, Cut(clip, "1", false));
 
         Assert.Equal((hdr, isOpaque, isOpaque), (header.Hdr, header.IsOpaque, header.IsPhotograph));
         Assert.Equal(isOpaque ? 255 : 127, (await kernels.RasterAsync(clip, "format=png"))[9, 9].Alpha, 2.0);
@@ -223,7 +223,7 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
 
     private async Task AssertShownAsync(Raster expected, byte[] clip)
     {
-        var header = HeaderProbe.Read(clip).Header!;
+        var header = HeaderProbe.Read(clip).Value!;
         Assert.Equal((expected.Width, expected.Height), (header.Width, header.Height));
         AssertSame(expected, await kernels.RasterAsync(clip, "format=png"));
     }

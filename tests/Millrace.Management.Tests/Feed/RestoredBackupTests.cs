@@ -46,7 +46,7 @@ public sealed class RestoredBackupTests : IDisposable
         var told = IdentitySerializer.ReadPage(IdentitySerializer.Write(page));
         var first = await restored.Feed.GetChangesAsync(Edge, before.Revision, TimeSpan.Zero, Token);
 
-        Assert.Equal("", told.Reason);
+        Assert.Null(told.Error);
         Assert.True(told.Value!.NeedsSnapshot);
         Assert.Empty(told.Value.Entries);
         // Edges of the first release send no history ID and reject a page that extends beyond the head revision.

@@ -16,9 +16,10 @@ internal static class RawSegments
         foreach (var key in store.Keys.Where(key => key.EndsWith(".parquet", StringComparison.Ordinal)))
         {
             var segment = store.Bytes(ObjectKey.Parse(key))!;
-            var (manifest, reason) = UsageSerializer.ReadManifest(
+            var parsed = UsageSerializer.ReadManifest(
                 store.Bytes(UsageKeys.Manifest(ObjectKey.Parse(key))));
-            Assert.True(manifest is not null, reason);
+            Assert.True(parsed.IsSuccess, parsed.Error);
+            var manifest = parsed.Value;
             Assert.Equal(Convert.ToHexStringLower(SHA256.HashData(segment)), manifest.Hash);
             Assert.Equal(segment.Length, manifest.Bytes);
             manifests.Add(manifest);

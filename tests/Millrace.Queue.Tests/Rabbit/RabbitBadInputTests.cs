@@ -69,7 +69,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Token);
         var said = Encoding.UTF8.GetString((byte[])parked!.BasicProperties.Headers!["x-millrace-reason"]!);
         Assert.Contains("limit of 5 deliveries", said, StringComparison.Ordinal);
-        Assert.Equal(1, TicketSerializer.Read(parked.Body.Span).Ticket!.Number());
+        Assert.Equal(1, TicketSerializer.Read(parked.Body.Span).Value!.Number());
     }
 
     [Fact]

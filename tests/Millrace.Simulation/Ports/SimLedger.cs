@@ -27,7 +27,7 @@ internal sealed class SimPoisonLog(SimProcess broker, Action<PoisonEvent> append
     {
         if (IsDown) throw new IOException("The poison ledger is unavailable.");
         _events.Add(text);
-        appended(PoisonEventSerializer.Read(text).Event!);
+        appended(PoisonEventSerializer.Read(text).Value!);
         foreach (var member in _members) member.Notify();
         await Task.Delay(broker.Line.Between(0.5, 5), broker.Time);
         return true;
@@ -79,7 +79,7 @@ internal sealed class SimLedger : IPoisonLedger
             await Task.Delay(RetryDelay, _process.Time, cancellationToken);
 
         // As with the real stream, an event counts as stored once the log has been read up to that event.
-        var prefix = _log.Events.Select(text => PoisonEventSerializer.Read(text).Event!)
+        var prefix = _log.Events.Select(text => PoisonEventSerializer.Read(text).Value!)
             .TakeWhile(each => each.EventId != happened.EventId).Append(happened).ToList();
         _state = prefix.Aggregate(_state, (state, each) => state.Apply(each));
         Changed?.Invoke();
@@ -134,7 +134,7 @@ internal sealed class SimLedger : IPoisonLedger
         while (_read < _log.Events.Count)
         {
             var reading = PoisonEventSerializer.Read(_log.Events[_read++]);
-            _state = _state.Apply(reading.Event!);
+            _state = _state.Apply(reading.Value!);
             Changed?.Invoke();
         }
     }

@@ -24,7 +24,7 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
     /// <summary>The size with which every upload is admitted and metered.</summary>
     public const int UploadBytes = 256_000;
 
-    private static readonly Transform Small = TransformParser.Parse("width=300&format=webp").Transform!;
+    private static readonly Transform Small = TransformParser.Parse("width=300&format=webp").Value!.Transform;
     private static readonly TimeSpan ConvertDeadline = TimeSpan.FromSeconds(30);
 
     public SimProcess Process => process;
@@ -117,9 +117,9 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
             Key = request.IdempotencyKey,
         };
         var accepted = await parts.Acceptance.AcceptAsync(draft);
-        return accepted.Problem is { } problem
+        return accepted.Error is { } problem
             ? SimResponse.Reject(problem.Kind.Code)
-            : new SimResponse("accepted", null) { Job = accepted.Record!.Id };
+            : new SimResponse("accepted", null) { Job = accepted.Value!.Record.Id };
     }
 
     // Planted bug: marks every image as already known to be harmless.

@@ -42,7 +42,7 @@ public sealed class CloudflareDialectTests
     {
         var url = Dialect.ReadImage($"{Prefix}{options}/a.jpg");
 
-        Assert.Equal(TransformParser.Parse("metadata=copyright&" + query).Transform, url.Transform);
+        Assert.Equal(TransformParser.Parse("metadata=copyright&" + query).Value?.Transform, url.Transform);
         Assert.Empty(url.IgnoredOptions);
     }
 
@@ -68,7 +68,7 @@ public sealed class CloudflareDialectTests
     [InlineData("f=baseline-jpeg", "", "format=jpeg&quality=85")]
     [InlineData("f=webp,q=100", "", "format=webp&lossless=true")]
     public void Resolve_SelectsTheEncoding(string options, string accept, string query) => Assert.Equal(
-        TransformParser.Parse(query).Transform,
+        TransformParser.Parse(query).Value?.Transform,
         Dialect.ReadImage($"{Prefix}metadata=none,{options}/a").ResolveTransform(accept, new(ImageFormat.Jpeg, 9, 9)));
 
     [Theory]

@@ -53,11 +53,11 @@ public sealed class BuilderTests
     private static SignedPath Path(string url) => SignedPath.Read(
         url.Replace(Origin, "", StringComparison.Ordinal), IsInfo(url) ? InfoUrlReader.Prefix : "")!.Value;
 
-    private static string DescribeImageUrl(SignedPath path) => ImageUrlReader.Read(path, Rules) is { Url: { } url }
+    private static string DescribeImageUrl(SignedPath path) => ImageUrlReader.Read(path, Rules).Value is { } url
         ? $"{url.Source} {url.Transform}"
-        : $"{ImageUrlReader.Read(path, Rules).Refusal}";
+        : $"{ImageUrlReader.Read(path, Rules).Error}";
 
-    private static string DescribeInfoUrl(SignedPath path) => InfoUrlReader.Read(path, Rules) is { Url: { } url }
+    private static string DescribeInfoUrl(SignedPath path) => InfoUrlReader.Read(path, Rules).Value is { } url
         ? $"{url.Source} {url.Parts}"
-        : $"{InfoUrlReader.Read(path, Rules).Refusal}";
+        : $"{InfoUrlReader.Read(path, Rules).Error}";
 }

@@ -43,28 +43,29 @@ public sealed class ImageUrlFuzzTests
     [Fact]
     public void Read_WithAnyTransformAsPreset_ReturnsThatTransform() => TransformGen.Query.Sample(query =>
     {
-        if (TransformParser.Parse(query).Transform is not { Watermark: null } transform || query.Length == 0) return;
+        if (TransformParser.Parse(query).Value?.Transform is not { Watermark: null } transform || query.Length == 0)
+            return;
         var rules = new ImageUrlRules { Presets = new Dictionary<string, string> { ["a"] = query } };
 
         var reading = ImageUrlReader.Read("/s/pr:a/plain/https://a/b", rules);
 
         var metadata = transform.Metadata == MetadataPolicy.Strip ? MetadataPolicy.Copyright : transform.Metadata;
-        Assert.Equal(transform.WithUrlCentering() with { Metadata = metadata }, reading.Url?.Transform);
+        Assert.Equal(transform.WithUrlCentering() with { Metadata = metadata }, reading.Value?.Transform);
     }, iter: 5_000, seed: Seed, threads: 1);
 
     private static void Check(string target)
     {
         var reading = ImageUrlReader.Read(target, Rules);
-        Assert.True(reading.Url is null ^ reading.Refusal is null);
-        Assert.NotNull(reading.Url?.ToString() ?? reading.Refusal?.ToString());
+        Assert.True(reading.Value is null ^ reading.Error is null);
+        Assert.NotNull(reading.Value?.ToString() ?? reading.Error?.ToString());
         if (SignedPath.Read(target) is { } path)
         {
             var info = InfoUrlReader.Read(path, Rules);
-            Assert.True(info.Url is null ^ info.Refusal is null);
+            Assert.True(info.Value is null ^ info.Error is null);
         }
-        if (reading.Url is not { } url) return;
+        if (reading.Value is not { } url) return;
         // Every transform that a URL can express must also be a valid API transform.
-        Assert.Equal(url.Transform, TransformParser.Parse(url.Transform.ToString()).Transform);
+        Assert.Equal(url.Transform, TransformParser.Parse(url.Transform.ToString()).Value?.Transform);
         var mended = SignedPath.Read(target, Rules.PathPrefix)!.Value.Path;
         Assert.Equal(mended, SignedPath.Read("/s" + mended)?.Path);
     }

@@ -63,7 +63,7 @@ public sealed class ImageUrlReaderTests
     {
         var all = query.Contains("metadata", StringComparison.Ordinal) ? query : $"{query}&{DefaultMetadata}";
 
-        Assert.Equal(TransformParser.Parse(all).Transform!.WithUrlCentering(), Read(target).Transform);
+        Assert.Equal(TransformParser.Parse(all).Value!.Transform.WithUrlCentering(), Read(target).Transform);
     }
 
     [Theory]
@@ -205,7 +205,7 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/hs:sha256:ab/plain/https://a/b", "hs", "sha256:ab")]
     public void Read_WithInvalidPart_ReportsOptionAndValue(string target, string option, string value)
     {
-        var refusal = ImageUrlReader.Read(target, ImageUrlRules.Default).Refusal!;
+        var refusal = ImageUrlReader.Read(target, ImageUrlRules.Default).Error!;
 
         Assert.Equal((option, value), (refusal.Option, refusal.Value));
         Assert.Contains(option, refusal.ToString(), StringComparison.Ordinal);
@@ -217,14 +217,14 @@ public sealed class ImageUrlReaderTests
     {
         var target = "/s" + Photo.PadRight(ImageUrlReader.LengthMax - 2, 'a');
 
-        Assert.Null(ImageUrlReader.Read(target, ImageUrlRules.Default).Refusal);
-        Assert.Equal("path", ImageUrlReader.Read(target + "a", ImageUrlRules.Default).Refusal!.Option);
+        Assert.Null(ImageUrlReader.Read(target, ImageUrlRules.Default).Error);
+        Assert.Equal("path", ImageUrlReader.Read(target + "a", ImageUrlRules.Default).Error!.Option);
     }
 
     [Fact]
     public void Read_WithAtSignInSource_SuggestsEncoding()
     {
-        var refusal = ImageUrlReader.Read("/s/plain/local:///photo@2x.jpg", ImageUrlRules.Default).Refusal!;
+        var refusal = ImageUrlReader.Read("/s/plain/local:///photo@2x.jpg", ImageUrlRules.Default).Error!;
 
         Assert.Equal(("format", "2x.jpg"), (refusal.Option, refusal.Value));
         Assert.Contains("%40", refusal.Allowed, StringComparison.Ordinal);
@@ -235,7 +235,7 @@ public sealed class ImageUrlReaderTests
     {
         var rules = new ImageUrlRules { BaseUrl = "https://inside.example/" };
 
-        var refusal = ImageUrlReader.Read("/s/plain/a%01", rules).Refusal!;
+        var refusal = ImageUrlReader.Read("/s/plain/a%01", rules).Error!;
 
         Assert.Equal(("source", "a\u0001"), (refusal.Option, refusal.Value));
     }
@@ -243,7 +243,7 @@ public sealed class ImageUrlReaderTests
     private static ImageUrl Read(string target, ImageUrlRules? rules = null)
     {
         var reading = ImageUrlReader.Read(target, rules ?? ImageUrlRules.Default);
-        Assert.Null(reading.Refusal?.ToString());
-        return reading.Url!;
+        Assert.Null(reading.Error?.ToString());
+        return reading.Value!;
     }
 }

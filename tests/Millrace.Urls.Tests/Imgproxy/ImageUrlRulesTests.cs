@@ -26,7 +26,7 @@ public sealed class ImageUrlRulesTests
         var transform = Read("/s/q:70/w:50/pr:thumb/h:40" + Photo, rules);
 
         Assert.Equal(TransformParser.Parse("width=30&height=40&fit=cover&grayscale=true&quality=70&metadata=copyright")
-            .Transform!.WithUrlCentering(), transform);
+            .Value!.Transform.WithUrlCentering(), transform);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class ImageUrlRulesTests
                 at => $"p{at}", at => at == 19 ? "w:1" : $"pr:p{at + 1}:p{at + 1}:p{at + 1}"),
         };
 
-        Assert.Contains("at most 1000", ImageUrlReader.Read("/s/pr:p0" + Photo, rules).Refusal!.Allowed);
+        Assert.Contains("at most 1000", ImageUrlReader.Read("/s/pr:p0" + Photo, rules).Error!.Allowed);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class ImageUrlRulesTests
             Presets = Enumerable.Range(0, 100).ToDictionary(at => $"p{at}", at => $"pr:p{at + 1}"),
         };
 
-        Assert.Contains("32 deep", ImageUrlReader.Read("/s/pr:p0" + Photo, rules).Refusal!.Allowed);
+        Assert.Contains("32 deep", ImageUrlReader.Read("/s/pr:p0" + Photo, rules).Error!.Allowed);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class ImageUrlRulesTests
         var rules = Presets(("a", "w:1"), ("b", "h:2")) with { OnlyPresets = true };
 
         Assert.Equal((1, 2, null), GetSizeAndQuality(Read("/s/a:b" + Photo, rules)));
-        Assert.Equal("w", ImageUrlReader.Read("/s/w:5" + Photo, rules).Refusal!.Value);
+        Assert.Equal("w", ImageUrlReader.Read("/s/w:5" + Photo, rules).Error!.Value);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class ImageUrlRulesTests
 
         Assert.Equal(5, Read("/s/width:5" + Photo, rules).Width);
         Assert.Equal(2, Read("/s/pr:a" + Photo, rules).Height);
-        Assert.Equal("h", ImageUrlReader.Read("/s/h:5" + Photo, rules).Refusal!.Option);
+        Assert.Equal("h", ImageUrlReader.Read("/s/h:5" + Photo, rules).Error!.Option);
     }
 
     [Theory]
@@ -96,7 +96,7 @@ public sealed class ImageUrlRulesTests
             ],
         };
 
-        Assert.Equal(whole, ImageUrlReader.Read("/s/plain/" + source, rules).Url!.Source);
+        Assert.Equal(whole, ImageUrlReader.Read("/s/plain/" + source, rules).Value!.Source);
     }
 
     [Theory]
@@ -124,7 +124,7 @@ public sealed class ImageUrlRulesTests
             EnforcedFormats = [ImageFormat.Webp],
         };
 
-        var url = ImageUrlReader.Read($"/s{Photo}{extension}", rules).Url!;
+        var url = ImageUrlReader.Read($"/s{Photo}{extension}", rules).Value!;
 
         Assert.Equal(OutputFormat.Auto, url.Transform.Format);
         Assert.Equal(format, url.ChooseFormat(accept, new(ImageFormat.Gif, 9, 9, isAnimated ? 2 : 1)));
@@ -139,7 +139,7 @@ public sealed class ImageUrlRulesTests
     private static Transform Read(string target, ImageUrlRules rules)
     {
         var reading = ImageUrlReader.Read(target, rules);
-        Assert.Null(reading.Refusal?.ToString());
-        return reading.Url!.Transform;
+        Assert.Null(reading.Error?.ToString());
+        return reading.Value!.Transform;
     }
 }

@@ -55,11 +55,11 @@ public sealed class ImageUrlTests
     {
         var rules = new ImageUrlRules { Presets = new Dictionary<string, string> { ["a"] = options } };
 
-        var refusal = ImageUrlReader.Read($"/s/{options}{Photo}", rules).Refusal!;
+        var refusal = ImageUrlReader.Read($"/s/{options}{Photo}", rules).Error!;
 
         Assert.Equal(name, refusal.Option);
         Assert.Contains("AllowLimits", refusal.Allowed, StringComparison.Ordinal);
-        Assert.Null(ImageUrlReader.Read($"/s/pr:a{Photo}", rules).Refusal);
+        Assert.Null(ImageUrlReader.Read($"/s/pr:a{Photo}", rules).Error);
     }
 
     [Theory]
@@ -75,8 +75,8 @@ public sealed class ImageUrlTests
     {
         var expected = TransformParser.Parse($"format={format.Name()}&metadata=copyright&{query}");
 
-        Assert.Null(expected.Refusal);
-        Assert.Equal(expected.Transform, Read(options).GetTransformFor(format));
+        Assert.Null(expected.Error);
+        Assert.Equal(expected.Value?.Transform, Read(options).GetTransformFor(format));
     }
 
     [Theory]
@@ -87,12 +87,12 @@ public sealed class ImageUrlTests
     public void ResolveTransform_WithBestFormat_ListsAcceptedFormats(string accept, int frames, string query)
     {
         var rules = new ImageUrlRules { AutoFormats = [ImageFormat.Avif, ImageFormat.Webp] };
-        var url = ImageUrlReader.Read($"/s/f:best{Photo}", rules).Url!;
+        var url = ImageUrlReader.Read($"/s/f:best{Photo}", rules).Value!;
 
         var transform = url.ResolveTransform(accept, new ImageHeader(ImageFormat.Gif, 10, 10, frames));
 
-        Assert.Equal(TransformParser.Parse(query + "&metadata=copyright&or-source=true").Transform, transform);
-        Assert.True(ImageUrlReader.Read($"/s{Photo}@best", rules).Url!.IsBest);
+        Assert.Equal(TransformParser.Parse(query + "&metadata=copyright&or-source=true").Value?.Transform, transform);
+        Assert.True(ImageUrlReader.Read($"/s{Photo}@best", rules).Value!.IsBest);
     }
 
     [Theory]
@@ -103,7 +103,7 @@ public sealed class ImageUrlTests
     [InlineData("w:10", ImageFormat.Avif, false)]
     public void ResolveTransform_AllowsTheSourceOnlyIfItCanStandIn(string options, ImageFormat source, bool isAllowed)
     {
-        var url = ImageUrlReader.Read($"/s/{options}{Photo}", new() { AutoFormats = [ImageFormat.Webp] }).Url!;
+        var url = ImageUrlReader.Read($"/s/{options}{Photo}", new() { AutoFormats = [ImageFormat.Webp] }).Value!;
 
         Assert.Equal(isAllowed, url.ResolveTransform("image/webp", new ImageHeader(source, 10, 10)).OrSource);
     }
@@ -116,7 +116,7 @@ public sealed class ImageUrlTests
         var transform = Read($"wm:1/wmt:{text}").Transform;
 
         Assert.Equal("text:<b>Ä & Ö</b>", transform.Watermark!.Source);
-        Assert.Equal(transform, TransformParser.Parse(transform.ToString()).Transform);
+        Assert.Equal(transform, TransformParser.Parse(transform.ToString()).Value?.Transform);
     }
 
     [Fact]
@@ -124,17 +124,17 @@ public sealed class ImageUrlTests
     {
         var rules = new ImageUrlRules { WatermarkOpacity = 0.5 };
 
-        var url = ImageUrlReader.Read($"/s/wm:0.25/wmu:aHR0cHM6Ly9hL2I{Photo}", rules).Url!;
+        var url = ImageUrlReader.Read($"/s/wm:0.25/wmu:aHR0cHM6Ly9hL2I{Photo}", rules).Value!;
 
         Assert.Equal(12.5m, url.Transform.Watermark!.OpacityPercent);
         Assert.Equal(["https://a/b"], url.WatermarkSources);
-        Assert.Null(ImageUrlReader.Read($"/s/wm:0.25/wm:0{Photo}", rules).Url!.Transform.Watermark);
+        Assert.Null(ImageUrlReader.Read($"/s/wm:0.25/wm:0{Photo}", rules).Value!.Transform.Watermark);
     }
 
     private static ImageUrl Read(string options)
     {
         var reading = ImageUrlReader.Read($"/s/{options}{Photo}", Open);
-        Assert.Null(reading.Refusal?.ToString());
-        return reading.Url!;
+        Assert.Null(reading.Error?.ToString());
+        return reading.Value!;
     }
 }

@@ -38,12 +38,12 @@ public sealed class ImgproxyPositionTests
 
     [Fact]
     public void GetCropRegion_ForApiTransform_KeepsEqualMargins() =>
-        Assert.Equal(1, Geometry.GetCropRegion(TransformParser.Parse("crop=98,10").Transform!, 100, 10)!.Value.X);
+        Assert.Equal(1, Geometry.GetCropRegion(TransformParser.Parse("crop=98,10").Value!.Transform, 100, 10)!.Value.X);
 
     [Fact]
     public void Read_WhenNothingIsPositioned_EqualsApiTransform() =>
         Assert.Equal("width=50", Read("w:50/kcr:0").ToString());
 
     private static Transform Read(string options) =>
-        ImageUrlReader.Read($"/s/{options}/plain/https://a/b", ImageUrlRules.Default).Url!.Transform;
+        ImageUrlReader.Read($"/s/{options}/plain/https://a/b", ImageUrlRules.Default).Value!.Transform;
 }

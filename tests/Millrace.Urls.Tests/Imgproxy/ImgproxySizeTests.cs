@@ -43,7 +43,7 @@ public sealed class ImgproxySizeTests
     [InlineData("dpr:2/el:1", 400, 200)]
     public void GetResultSize_With200By100Source_MatchesImgproxy(string options, int width, int height)
     {
-        var url = ImageUrlReader.Read($"/s/{options}/plain/https://a/b", ImageUrlRules.Default).Url!;
+        var url = ImageUrlReader.Read($"/s/{options}/plain/https://a/b", ImageUrlRules.Default).Value!;
 
         var (_, resultWidth, resultHeight) = Geometry.GetResultSize(url.Transform, 200, 100);
 

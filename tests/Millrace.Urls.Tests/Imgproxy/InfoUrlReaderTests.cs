@@ -1,4 +1,5 @@
 using Millrace.Imaging.Info;
+using Millrace.Primitives;
 using Millrace.Urls.Imgproxy;
 using Millrace.Urls.Signing;
 
@@ -9,7 +10,7 @@ public sealed class InfoUrlReaderTests
     [Fact]
     public void Read_WithoutOptions_SelectsDefaultParts()
     {
-        var url = Read("/s/plain/https://example.com/a.jpg").Url!;
+        var url = Read("/s/plain/https://example.com/a.jpg").Value!;
 
         Assert.Equal("https://example.com/a.jpg", url.Source);
         Assert.Equal(InfoParts.Size | InfoParts.Format | InfoParts.Dimensions | InfoParts.Exif | InfoParts.Iptc
@@ -20,7 +21,7 @@ public sealed class InfoUrlReaderTests
     public void Read_WithOptions_EnablesAndDisablesParts()
     {
         var url = Read("/s/s:0/f:0/d:0/exif:1:1/iptc:0/xmp:0/avg:1:0/a:1:1/p:5/bh:4:3/chs:md5:sha256:md5/exp:1"
-            + "/aHR0cHM6Ly9hL2I").Url!;
+            + "/aHR0cHM6Ly9hL2I").Value!;
 
         Assert.Equal(InfoParts.Exif | InfoParts.ExifNames | InfoParts.Average | InfoParts.Alpha
             | InfoParts.Transparency, url.Parts);
@@ -38,8 +39,8 @@ public sealed class InfoUrlReaderTests
     [InlineData("/s/plain/https://a/b@png", "format")]
     [InlineData("/s/plain/", "source")]
     public void Read_WithInvalidPart_ReportsOption(string target, string option) =>
-        Assert.Equal(option, Read(target).Refusal!.Option);
+        Assert.Equal(option, Read(target).Error!.Option);
 
-    private static InfoUrlResult Read(string target) =>
+    private static Result<InfoUrl, ImageUrlError> Read(string target) =>
         InfoUrlReader.Read(SignedPath.Read(target)!.Value, ImageUrlRules.Default);
 }

@@ -49,5 +49,5 @@ public sealed class PreferredFormatTests
     }
 
     private static ImageUrl Read(string options) =>
-        ImageUrlReader.Read($"/_/{options}/plain/local:///a", Rules).Url!;
+        ImageUrlReader.Read($"/_/{options}/plain/local:///a", Rules).Value!;
 }

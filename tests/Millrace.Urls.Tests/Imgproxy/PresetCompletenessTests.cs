@@ -34,6 +34,6 @@ public sealed class PresetCompletenessTests
     private static Transform? Read(string options, string preset)
     {
         var rules = new ImageUrlRules { Presets = new Dictionary<string, string> { ["example"] = preset } };
-        return ImageUrlReader.Read($"/s/{options}/plain/https://example.com/a.jpg", rules).Url?.Transform;
+        return ImageUrlReader.Read($"/s/{options}/plain/https://example.com/a.jpg", rules).Value?.Transform;
     }
 }

@@ -20,7 +20,7 @@ public sealed class PresetParserTests
     [InlineData("?preset=url&metadata=strip", "width=30&format=webp&quality=50")]
     [InlineData("preset=empty&width=5", "width=5")]
     public void Parse_AppliesPresetsInOrderAndThenTheOtherParameters(string query, string expected) =>
-        Assert.Equal(expected, PresetParser.Parse(query, Presets).Transform?.ToString());
+        Assert.Equal(expected, PresetParser.Parse(query, Presets).Value?.Transform.ToString());
 
     [Theory]
     [InlineData("preset=none", "preset")]
@@ -29,5 +29,5 @@ public sealed class PresetParserTests
     [InlineData("preset=%zz", "preset")]
     [InlineData("preset=card&width=1&width=2", "width")]
     public void Parse_WhenInvalid_NamesTheParameter(string query, string parameter) =>
-        Assert.Equal(parameter, PresetParser.Parse(query, Presets).Refusal?.Parameter);
+        Assert.Equal(parameter, PresetParser.Parse(query, Presets).Error?.Parameter);
 }

@@ -19,7 +19,7 @@ public sealed class SourceKeyTests
         var text = key.Encrypt("https://example.com/ä.jpg", new byte[16]);
 
         var url = ImageUrlReader.Read(
-            $"/s/w:5/enc/{text[..20]}/{text[20..]}.png", new ImageUrlRules { SourceKey = key }).Url!;
+            $"/s/w:5/enc/{text[..20]}/{text[20..]}.png", new ImageUrlRules { SourceKey = key }).Value!;
 
         Assert.Equal("https://example.com/ä.jpg", url.Source);
     }
@@ -29,10 +29,10 @@ public sealed class SourceKeyTests
     {
         var text = SourceKey.Parse(new string('0', 64))!.Encrypt("https://example.com/a.jpg", new byte[16]);
 
-        Assert.Equal("enc", ImageUrlReader.Read($"/s/enc/{text}", Rules).Refusal!.Option);
-        Assert.Equal("enc", ImageUrlReader.Read($"/s/enc/{text}", ImageUrlRules.Default).Refusal!.Option);
-        Assert.Equal("enc", ImageUrlReader.Read("/s/enc/" + text[..30], Rules).Refusal!.Option);
-        Assert.Equal("enc", ImageUrlReader.Read("/s/enc/", Rules).Refusal!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read($"/s/enc/{text}", Rules).Error!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read($"/s/enc/{text}", ImageUrlRules.Default).Error!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read("/s/enc/" + text[..30], Rules).Error!.Option);
+        Assert.Equal("enc", ImageUrlReader.Read("/s/enc/", Rules).Error!.Option);
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class SourceKeyTests
     }
 
     private static ImageUrlError? ReadError(string text, ImageUrlRules rules) =>
-        ImageUrlReader.Read("/s/enc/" + text, rules).Refusal;
+        ImageUrlReader.Read("/s/enc/" + text, rules).Error;
 
     [Theory]
     [InlineData("")]

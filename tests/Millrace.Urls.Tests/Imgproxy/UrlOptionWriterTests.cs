@@ -46,5 +46,5 @@ public sealed class UrlOptionWriterTests
     }
 
     private static WrittenUrlOptions Write(string query) =>
-        UrlOptionWriter.Write(TransformParser.Parse(query).Transform!);
+        UrlOptionWriter.Write(TransformParser.Parse(query).Value!.Transform);
 }

@@ -125,7 +125,7 @@ public sealed class UrlInspectionTests
     [InlineData("/x/f:auto/f:png/plain/local:///a", "image/webp", ImageFormat.Png)]
     public void FormatAuto_FollowsTheAcceptHeader(string target, string accept, ImageFormat expected)
     {
-        var url = ImageUrlReader.Read(target, ImageUrlRules.Default).Url;
+        var url = ImageUrlReader.Read(target, ImageUrlRules.Default).Value;
 
         Assert.Equal(expected, url?.ChooseFormat(accept, new(ImageFormat.Jpeg, 9, 9)));
     }

@@ -100,7 +100,7 @@ public sealed class NextJsDialectTests
         {
             if (Parse(target, baseUrl) is not ParsedImageUrl { Url: var url }) continue;
             Assert.DoesNotContain(url.Source, char.IsControl);
-            Assert.Equal(url.Transform, TransformParser.Parse(url.Transform.ToString()).Transform);
+            Assert.Equal(url.Transform, TransformParser.Parse(url.Transform.ToString()).Value?.Transform);
         }
     }
 

@@ -99,7 +99,7 @@ public sealed class ThumborDialectTests
     {
         var url = Dialect.ReadImage($"/unsafe/filters:{filters}/a.jpg");
 
-        Assert.Equal(TransformParser.Parse("auto-orient=false&" + query).Transform, url.Transform);
+        Assert.Equal(TransformParser.Parse("auto-orient=false&" + query).Value?.Transform, url.Transform);
         Assert.Empty(url.IgnoredOptions);
     }
 
@@ -107,7 +107,7 @@ public sealed class ThumborDialectTests
     [InlineData("fill(red):blur(6):saturation(10)", "fill=f00,behind&blur=3&saturation=1.1")]
     [InlineData("blur(1,2):contrast(50)", "blur=2&contrast=2.9544")]
     public void Parse_WithImagorFilters_UsesItsFormulas(string filters, string query) => Assert.Equal(
-        TransformParser.Parse("auto-orient=false&" + query).Transform,
+        TransformParser.Parse("auto-orient=false&" + query).Value?.Transform,
         Dialect.ReadImage(
             $"/unsafe/filters:{filters}/a", DialectTesting.Local with { FollowsImagor = true }).Transform);
 

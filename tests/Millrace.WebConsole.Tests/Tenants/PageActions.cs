@@ -68,7 +68,7 @@ internal static class PageActions
     {
         using var visitor = new HttpClient();
         var image = await visitor.GetByteArrayAsync(new Uri(url), TestContext.Current.CancellationToken);
-        var header = HeaderProbe.Read(image).Header!;
+        var header = HeaderProbe.Read(image).Value!;
         return (header.Format, header.Width, header.Height);
     }
 }

@@ -19,7 +19,7 @@ public sealed class PlaygroundLogicTests
         var query = new TransformQuery("width=5").With("watermark", Text);
 
         Assert.Equal(Text, query.Get("watermark"));
-        Assert.Equal(Text, TransformParser.Parse(query.ToEscapedText()).Transform!.Watermark!.Source);
+        Assert.Equal(Text, TransformParser.Parse(query.ToEscapedText()).Value!.Transform.Watermark!.Source);
     }
 
     [Fact]
@@ -36,7 +36,8 @@ public sealed class PlaygroundLogicTests
     [InlineData("width=600&height=100", new[] { 100, 200, 400 })]
     [InlineData("width=600&height=600&fit=cover", new[] { 300, 600 })]
     public void SrcSet_DescribesTheWidthsOfTheResults(string query, int[] widths) => Assert.Equal(
-        widths, SrcSet.GetVariants(TransformParser.Parse(query).Transform!, 2000, 1000).Select(each => each.Width));
+        widths,
+        SrcSet.GetVariants(TransformParser.Parse(query).Value!.Transform, 2000, 1000).Select(each => each.Width));
 
     [Fact]
     public void Curl_QuotesTheFileNameForTheShell() => Assert.Contains(

@@ -136,7 +136,7 @@ internal sealed class JobWorker : IAsyncDisposable
     private JobSource Stored(ObjectKey key, byte[] bytes)
     {
         Store.Set(key, bytes);
-        var header = HeaderProbe.Read(bytes).Header ?? new ImageHeader(ImageFormat.Jpeg, 1, 1);
+        var header = HeaderProbe.Read(bytes).Value ?? new ImageHeader(ImageFormat.Jpeg, 1, 1);
         return new(key, Convert.ToHexStringLower(SHA256.HashData(bytes)), bytes.Length, header);
     }
 }
@@ -168,7 +168,7 @@ internal sealed class TicketQueue : ITicketQueue
     {
         if (IsFull) return Task.FromResult(EnqueueOutcome.Full);
         OnEnqueue?.Invoke(ticket);
-        Enqueued.Enqueue(TicketSerializer.Read(TicketSerializer.Write(ticket)).Ticket!);
+        Enqueued.Enqueue(TicketSerializer.Read(TicketSerializer.Write(ticket)).Value!);
         return Task.FromResult(EnqueueOutcome.Stored);
     }
 

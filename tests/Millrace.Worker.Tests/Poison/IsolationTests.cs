@@ -28,7 +28,8 @@ public sealed class IsolationTests
         await Wait.UntilAsync(() => !killsIdle || !worker.Pool.ProcessIds.Contains(regular.First()));
         var spinning = isolated.TotalProcessorTime + TimeSpan.FromMilliseconds(300);
         var converting = kernel!.ConvertAsync(
-            new ConversionRequest(BadImage.Faulty("spin"), TransformParser.Parse("width=100&format=jpeg").Transform!));
+            new ConversionRequest(
+                BadImage.Faulty("spin"), TransformParser.Parse("width=100&format=jpeg").Value!.Transform));
         await Wait.UntilAsync(() => isolated.TotalProcessorTime >= spinning);
 
         isolated.Kill();

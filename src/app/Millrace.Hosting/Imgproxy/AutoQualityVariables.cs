@@ -19,7 +19,7 @@ internal static class AutoQualityVariables
         if (given.Count == 0) return null;
         var options = given.SelectMany(each => each.Map(all.Find(each.Name)!, all)).Select(setting => setting.Value);
         var rules = ImageUrlRules.Default with { Defaults = string.Join('/', options) };
-        if (ImageUrlReader.Read("/unsafe/plain/local:///image", rules).Refusal is null) return null;
+        if (ImageUrlReader.Read("/unsafe/plain/local:///image", rules).Error is null) return null;
         return $"These variables are ignored: {string.Join(", ", given.Select(each => Variables.Prefix + each.Name))}. "
             + "The method must be none, size or dssim, and size needs IMGPROXY_AUTOQUALITY_TARGET in bytes. The "
             + "qualities must be from 1 to 100, and a DSSIM from 0.0001 to 0.5.";

@@ -249,15 +249,15 @@ internal static class UrlOptionsValidator
     {
         var all = rules with { OnlyPresets = false, AllowedOptions = new HashSet<string>(), ArgumentSeparator = ":" };
         if (ImageUrlReader.Read(
-            SamplePath, all with { Presets = new Dictionary<string, string>() }).Refusal is { } refusal)
+            SamplePath, all with { Presets = new Dictionary<string, string>() }).Error is { } refusal)
         {
             return $"Defaults: {refusal}";
         }
         return rules.Presets.Keys
             .Select(name =>
-                (name, ImageUrlReader.Read(SamplePath with { Path = $"/pr:{name}{SamplePath.Path}" }, all).Refusal))
-            .Where(wrong => wrong.Refusal is not null)
-            .Select(wrong => $"Presets: '{wrong.name}': {wrong.Refusal}")
+                (name, ImageUrlReader.Read(SamplePath with { Path = $"/pr:{name}{SamplePath.Path}" }, all).Error))
+            .Where(wrong => wrong.Error is not null)
+            .Select(wrong => $"Presets: '{wrong.name}': {wrong.Error}")
             .FirstOrDefault();
     }
 }

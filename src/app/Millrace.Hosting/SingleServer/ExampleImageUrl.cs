@@ -78,7 +78,7 @@ internal static class ExampleImageUrl
             using var stream = file.OpenRead();
             var head = new byte[Math.Min(HeadBytes, stream.Length)];
             var read = stream.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
-            return HeaderProbe.Read(head.AsSpan(0, read)).Header is not null;
+            return HeaderProbe.Read(head.AsSpan(0, read)).Value is not null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Primitives;
 using Millrace.Worker.Pool;
 
 namespace Millrace.Convert;
@@ -36,7 +37,7 @@ internal sealed record ConvertArguments
     /// Parses the transform. For a single output file, the extension determines the format unless <c>--format</c> is
     /// given.
     /// </summary>
-    public TransformParseResult Parse()
+    public Result<ParsedTransform, TransformError> Parse()
     {
         var query = Query;
         var extension = Directory.Exists(Input) ? "" : Path.GetExtension(Output ?? Input);
@@ -47,10 +48,8 @@ internal sealed record ConvertArguments
                 [.. query, new("format", ImageFileExtensions.GetFormat(extension)?.Name() ?? extension.TrimStart('.'))];
         }
         var parsing = TransformParser.Parse(query);
-        return parsing.Transform?.Format == OutputFormat.Auto
-            ? new TransformParseResult(
-                null, new TransformError("format", "auto",
-                    "a specific format, because 'auto' works only in HTTP requests"))
+        return parsing.Value?.Transform.Format == OutputFormat.Auto
+            ? new TransformError("format", "auto", "a specific format, because 'auto' works only in HTTP requests")
             : parsing;
     }
 }

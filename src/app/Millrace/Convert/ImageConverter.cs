@@ -16,7 +16,7 @@ internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long byt
     {
         if (await ReadAsync(input, items, cancellationToken) is not { } source) return;
         report.AddInput(source.Length);
-        var header = items.Count > 1 ? HeaderProbe.Read(source).Header : null;
+        var header = items.Count > 1 ? HeaderProbe.Read(source).Value : null;
         Transform?[] left = [.. items.Select(item => item.Transform)];
         for (var first = 0; first < left.Length; first++)
         {

@@ -53,6 +53,6 @@ internal sealed record OutputSize(string Suffix, Transform Transform)
         var query = arguments.Query.Select(
             pair => KeyValuePair.Create(pair.Key, size.GetValueOrDefault(pair.Key) ?? pair.Value));
         var parsing = (arguments with { Query = [.. query] }).Parse();
-        return parsing.Transform ?? throw new InvalidDataException(parsing.Refusal!.ToString());
+        return parsing.IsSuccess ? parsing.Value.Transform : throw new InvalidDataException(parsing.Error.ToString());
     }
 }

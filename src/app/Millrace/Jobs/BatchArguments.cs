@@ -38,7 +38,8 @@ internal sealed record BatchArguments
             var isNamed = colon > 0 && JobTransform.IsValidName(text[..colon]);
             var name = isNamed ? text[..colon] : JobTransform.DefaultName;
             var parsing = TransformParser.Parse(isNamed ? text[(colon + 1)..] : text);
-            if (parsing.Transform is not { } transform) return ([], parsing.Refusal!.ToString());
+            if (!parsing.IsSuccess) return ([], parsing.Error.ToString());
+            var transform = parsing.Value.Transform;
             if (transforms.Exists(one => one.Name == name))
                 return ([], $"Two transforms are named '{name}'. Use unique names, for example small:width=300.");
             transforms.Add(new BatchTransform(name, transform));

@@ -63,7 +63,7 @@ internal static class Measurement
     private static async Task<byte[]> ConvertAsync(
         KernelPool pool, byte[] source, string transform, CancellationToken cancellationToken)
     {
-        var request = new ConversionRequest(source, TransformParser.Parse(transform).Transform!);
+        var request = new ConversionRequest(source, TransformParser.Parse(transform).Value!.Transform);
         var outcome = await pool.ConvertAsync(request, cancellationToken);
         using var image = outcome.Image;
         return image?.Bytes.ToArray() ?? throw new InvalidDataException("--measure: " + outcome.Reason);

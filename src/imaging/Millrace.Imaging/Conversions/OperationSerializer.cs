@@ -23,7 +23,7 @@ public static class OperationSerializer
     public static ConversionRequest? Read(string text, ReadOnlyMemory<byte> source, ReadOnlyMemory<byte> watermark)
     {
         if (!text.StartsWith(InspectPrefix, StringComparison.Ordinal))
-            return TransformParser.Parse(text).Transform is { } transform ? new(source, transform, watermark) : null;
+            return TransformParser.Parse(text).Value is { } parsed ? new(source, parsed.Transform, watermark) : null;
         return InfoRequest.Read(text[InspectPrefix.Length..]) is { } info
             ? ConversionRequest.CreateInspection(source, info)
             : null;

@@ -46,9 +46,9 @@ public static class SourceCheck
                 $"{format.Title()} video is not supported on this server. The operator can set Limits:AllowVideo.");
         }
         var probed = HeaderProbe.Read(source);
-        return probed.Header is { } header
-            ? Check(header, framesUsedMax(header.Format), limits)
-            : new(null, ToConversionFailure(probed.Failure), probed.Reason);
+        return probed.IsSuccess
+            ? Check(probed.Value, framesUsedMax(probed.Value.Format), limits)
+            : new(null, ToConversionFailure(probed.Error.Failure), probed.Error.Reason);
     }
 
     /// <summary>Checks an already parsed header against the pixel, frame and scan limits.</summary>
@@ -86,7 +86,7 @@ public static class SourceCheck
             $"{found}; at most {FormatPixelCount(pixelsMax)} are allowed.");
     }
 
-    private static ConversionFailure ToConversionFailure(ProbeFailure? failure) => failure switch
+    private static ConversionFailure ToConversionFailure(ProbeFailure failure) => failure switch
     {
         ProbeFailure.Empty => ConversionFailure.Empty,
         ProbeFailure.UnsupportedFormat => ConversionFailure.UnsupportedFormat,

@@ -75,4 +75,14 @@ public sealed record ImageHeader(
     public long GetPixelCount(int frames) =>
         Format == ImageFormat.Svg ? Math.Min(PixelsPerFrame, SvgPixelsMax)
         : PixelsPerFrame > long.MaxValue / frames ? long.MaxValue : PixelsPerFrame * frames;
+
+    /// <summary>Creates a header, or an error if a dimension is less than 1 or does not fit in an int.</summary>
+    internal static Result<ImageHeader, ProbeError> Create(
+        ImageFormat format, long width, long height, int frames = 1, bool progressive = false, int scans = 1)
+    {
+        if (width is >= 1 and <= int.MaxValue && height is >= 1 and <= int.MaxValue)
+            return new ImageHeader(format, (int)width, (int)height, frames, progressive, scans);
+        return ProbeError.Damaged(
+            $"The {format.Title()} header declares invalid dimensions of {width} × {height} pixels.");
+    }
 }

@@ -21,7 +21,8 @@ public static class KernelArguments
         if (operation == KernelOperation.Inspect)
             return InfoRequest.Read(text) is { } info ? ConversionRequest.CreateInspection(source, info) : null;
         var lines = text.Split(KernelFrames.TransformSeparator);
-        var transforms = lines.Select(line => TransformParser.Parse(line).Transform).OfType<Transform>().ToList();
+        var transforms = lines.Select(line => TransformParser.Parse(line).Value?.Transform)
+            .OfType<Transform>().ToList();
         return transforms.Count == lines.Length
             ? new ConversionRequest(source, transforms[0], watermark) { Further = transforms[1..] }
             : null;

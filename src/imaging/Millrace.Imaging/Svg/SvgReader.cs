@@ -4,8 +4,8 @@ using Millrace.Imaging.Formats.Svg;
 
 namespace Millrace.Imaging.Svg;
 
-/// <summary>The result of <see cref="SvgReader.Read"/>: either a document or a failure with a reason.</summary>
-public readonly record struct SvgReadResult(SvgDocument? Document, ConversionFailure? Failure, string Reason);
+/// <summary>The reason why an SVG file cannot be read.</summary>
+public sealed record SvgError(ConversionFailure Failure, string Reason);
 
 /// <summary>
 /// Parses SVG and SVGZ files within fixed limits. External entities are never loaded. One instance reads a file and the
@@ -32,12 +32,12 @@ public sealed class SvgReader(long bytesMax)
     // Embedded documents are counted twice: as an attribute value and as a document.
     private bool IsOverLimit => _elements > ElementsMax || _characters > 2 * _bytesMax;
 
-    private SvgReadResult TooLarge => new(
-        null, ConversionFailure.TooManyBytes,
+    private SvgError TooLarge => new(
+        ConversionFailure.TooManyBytes,
         FormattableString.Invariant(
             $"The SVG expands to more than {_bytesMax:N0} bytes or {ElementsMax:N0} elements. Simplify the drawing."));
 
-    public SvgReadResult Read(byte[] bytes)
+    public Result<SvgDocument, SvgError> Read(byte[] bytes)
     {
         if (Gzip.Matches(bytes))
         {
@@ -71,12 +71,12 @@ public sealed class SvgReader(long bytesMax)
         }
     }
 
-    private static SvgReadResult Damaged(string reason) =>
-        new(null, ConversionFailure.Damaged, $"The SVG file is damaged: {reason}.");
+    private static SvgError Damaged(string reason) =>
+        new(ConversionFailure.Damaged, $"The SVG file is damaged: {reason}.");
 
-    private static SvgReadResult Unsupported(string reason) => new(null, ConversionFailure.UnsupportedFormat, reason);
+    private static SvgError Unsupported(string reason) => new(ConversionFailure.UnsupportedFormat, reason);
 
-    private SvgReadResult ReadDocument(XmlReader xml)
+    private Result<SvgDocument, SvgError> ReadDocument(XmlReader xml)
     {
         var warnings = ImageWarnings.None;
         while (xml.Read() && xml.NodeType != XmlNodeType.Element)
@@ -86,11 +86,12 @@ public sealed class SvgReader(long bytesMax)
         if (xml.LocalName != "svg" || xml.NamespaceURI is not (SvgNamespace or ""))
             return Damaged("its root is not an svg element in the SVG namespace");
         var root = ReadElement(xml, parent: null);
-        return ReadContent(xml, root) ?? new(new SvgDocument(root) { Warnings = warnings }, null, "");
+        if (ReadContent(xml, root) is { } error) return error;
+        return new SvgDocument(root) { Warnings = warnings };
     }
 
     // Returns null on success.
-    private SvgReadResult? ReadContent(XmlReader xml, SvgElement root)
+    private SvgError? ReadContent(XmlReader xml, SvgElement root)
     {
         // A root without a namespace is treated as SVG, and so are its descendants.
         var rootNamespace = xml.NamespaceURI;

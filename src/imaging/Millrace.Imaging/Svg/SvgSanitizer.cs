@@ -19,16 +19,16 @@ public sealed class SvgSanitizer
 
     /// <summary>Parses and sanitizes an SVG or SVGZ file. The document's warnings name what was removed.</summary>
     /// <param name="bytesMax">The maximum size after decompression and entity expansion.</param>
-    public static SvgReadResult Sanitize(byte[] bytes, long bytesMax) =>
+    public static Result<SvgDocument, SvgError> Sanitize(byte[] bytes, long bytesMax) =>
         new SvgSanitizer(new SvgReader(bytesMax)).Sanitize(bytes);
 
-    private SvgReadResult Sanitize(byte[] bytes)
+    private Result<SvgDocument, SvgError> Sanitize(byte[] bytes)
     {
         var result = _reader.Read(bytes);
-        if (result.Document is not { } source) return result;
+        if (result.Value is not { } source) return result;
         _warnings |= source.Warnings;
         var root = Copy(source.Root, parent: null);
-        return result with { Document = new SvgDocument(root) { Warnings = _warnings } };
+        return new SvgDocument(root) { Warnings = _warnings };
     }
 
     private SvgElement Copy(SvgElement source, SvgElement? parent)
@@ -90,7 +90,7 @@ public sealed class SvgSanitizer
         if (format != ImageFormat.Svg) return DataUrl.Encode(content, format);
         if (_nesting == SvgDocument.NestingMax) return null;
         _nesting++;
-        var nested = Sanitize(content).Document;
+        var nested = Sanitize(content).Value;
         _nesting--;
         return nested is null ? null : DataUrl.Encode(nested.ToBytes(), format);
     }

@@ -29,12 +29,9 @@ public sealed record TransformError(string Parameter, string Value, string Allow
     private static string Truncate(string text) => text.Length > DisplayLengthMax ? text[..DisplayLengthMax] : text;
 }
 
-/// <summary>The result of parsing a transform: either the transform or the first error.</summary>
-public readonly record struct TransformParseResult(Transform? Transform, TransformError? Refusal)
-{
-    /// <summary>
-    /// Whether the parameters include a gravity or a crop rectangle, which overrides a <see cref="FocalPoint"/>. The
-    /// canonical transform cannot tell, because it omits <c>gravity=center</c>.
-    /// </summary>
-    public bool NamesPosition { get; init; }
-}
+/// <summary>A transform, with what its parameters say beyond the canonical form.</summary>
+/// <param name="NamesPosition">
+/// Whether the parameters include a gravity or a crop rectangle, which overrides a <see cref="FocalPoint"/>. The
+/// canonical transform cannot tell, because it omits <c>gravity=center</c>.
+/// </param>
+public sealed record ParsedTransform(Transform Transform, bool NamesPosition);

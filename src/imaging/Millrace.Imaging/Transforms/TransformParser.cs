@@ -43,7 +43,7 @@ public static class TransformParser
     /// <summary>
     /// Parses a percent-encoded query string. The leading '?' is optional, and '+' is decoded as a space.
     /// </summary>
-    public static TransformParseResult Parse(string query)
+    public static Result<ParsedTransform, TransformError> Parse(string query)
     {
         if (query.Length > QueryLengthMax) return RejectTooLong("query", query);
         var decoded = new List<KeyValuePair<string, string>>();
@@ -60,7 +60,7 @@ public static class TransformParser
     }
 
     /// <summary>Parses decoded name-value pairs, in any order.</summary>
-    public static TransformParseResult Parse(IEnumerable<KeyValuePair<string, string>> parameters)
+    public static Result<ParsedTransform, TransformError> Parse(IEnumerable<KeyValuePair<string, string>> parameters)
     {
         var draft = TransformDraft.Empty;
         var given = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -74,22 +74,22 @@ public static class TransformParser
             if (parameter.Read(draft, value) is not { } read) return Reject(name, value, parameter.Allowed);
             draft = read;
         }
-        if (TransformConflicts.Find(draft, given) is { } refusal) return new(null, refusal);
+        if (TransformConflicts.Find(draft, given) is { } refusal) return refusal;
         var namesGravity = given.ContainsKey("gravity") || given.ContainsKey("crop-gravity");
-        return new(draft.ToTransform(), null) { NamesPosition = namesGravity || draft.Transform.Crop?.X is not null };
+        return new ParsedTransform(draft.ToTransform(), namesGravity || draft.Transform.Crop?.X is not null);
     }
 
-    private static TransformParseResult RejectUnknown(string name, string value)
+    private static TransformError RejectUnknown(string name, string value)
     {
         var meant = ForeignNames.GetValueOrDefault(name) ?? NearestName.Find(name, Names);
         var allowed = (meant is null ? "one" : $"{meant}, or any other") + " of the parameters "
             + string.Join(", ", Names);
-        return new(null, TransformError.Create(name, value, allowed) with { IsUnknown = true, Suggestion = meant });
+        return TransformError.Create(name, value, allowed) with { IsUnknown = true, Suggestion = meant };
     }
 
-    private static TransformParseResult RejectTooLong(string name, string value) =>
+    private static TransformError RejectTooLong(string name, string value) =>
         Reject(name, value, $"at most {QueryLengthMax} characters in total");
 
-    private static TransformParseResult Reject(string name, string value, string allowed) =>
-        new(null, TransformError.Create(name, value, allowed));
+    private static TransformError Reject(string name, string value, string allowed) =>
+        TransformError.Create(name, value, allowed);
 }

@@ -39,7 +39,7 @@ internal static class Accelerators
                 load();
                 if (version() is null) return;
                 var sample = codec.Format == ImageFormat.Heic ? CodecSamples.Heic : getSample(codec.Format);
-                using var planes = open(sample, HeaderProbe.Read(sample).Header!)
+                using var planes = open(sample, HeaderProbe.Read(sample).Value!)
                     ?.Resize(new(new ScalePlan(Side, Side, Side, Side, Side, Side), (0, 0), Sampling: 2));
                 Confirm(codec, planes is not null);
             });

@@ -104,7 +104,7 @@ internal static class WarmUp
         if (!VideoRequests.IsAvailable) return;
         Convert(converter, CodecSamples.Webm, [], "format=jpeg");
         var heic = CodecSamples.Heic;
-        HevcDecoder.Test(HeifImage.Read(heic, HeaderProbe.Read(heic).Header!)!.Tiles[0]);
+        HevcDecoder.Test(HeifImage.Read(heic, HeaderProbe.Read(heic).Value!)!.Tiles[0]);
     }
 
     private static void Decode(Converter converter, ImageFormat format, byte[] sample)
@@ -143,7 +143,7 @@ internal static class WarmUp
         }
     }
 
-    private static Transform Parse(string text) => TransformParser.Parse(text).Transform
+    private static Transform Parse(string text) => TransformParser.Parse(text).Value?.Transform
         ?? throw new InvalidOperationException($"The warm-up transform '{text}' is invalid.");
 
     /// <summary>Encodes a small image of noise.</summary>

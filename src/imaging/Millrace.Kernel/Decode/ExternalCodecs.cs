@@ -96,7 +96,7 @@ internal static class ExternalCodecs
         try
         {
             var decoded = Decode(bytes, header, framesUsed);
-            return HeaderProbe.Read(decoded).Header is { } inner
+            return HeaderProbe.Read(decoded).Value is { } inner
                 ? (decoded, inner)
                 : throw ImageDecodeException.Damaged(header.Format.Title());
         }

@@ -35,7 +35,7 @@ internal static class Similarity
     public static double ComputeDssim(Image original, byte[] encoded, int height)
     {
         DecoderWarnings.Save();
-        var (readable, _) = ExternalCodecs.Open(encoded, HeaderProbe.Read(encoded).Header!, framesUsed: 1);
+        var (readable, _) = ExternalCodecs.Open(encoded, HeaderProbe.Read(encoded).Value!, framesUsed: 1);
         using var decoded = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
         using var found = ExtractLuminance(decoded, height);
         using var squares = original * original;

@@ -35,8 +35,9 @@ internal sealed class SvgPreparer
 
     private PreparedSvg Prepare(byte[] bytes, int nesting)
     {
-        var (document, failure, reason) = _reader.Read(bytes);
-        if (document is null) throw new ImageDecodeException(failure!.Value, reason);
+        var parsed = _reader.Read(bytes);
+        if (!parsed.IsSuccess) throw new ImageDecodeException(parsed.Error.Failure, parsed.Error.Reason);
+        var document = parsed.Value;
         _normalizer.Normalize(document);
         if (SvgExpansion.Check(document) is { } excess)
             throw new ImageDecodeException(ConversionFailure.TooManyBytes, excess);
@@ -56,7 +57,7 @@ internal sealed class SvgPreparer
     // Returns null if the image is unreadable. A browser draws the rest of the document in that case too.
     private string? PrepareImage(byte[] content, int nesting)
     {
-        if (HeaderProbe.Read(content).Header is not { Format: not ImageFormat.Pdf } header) return null;
+        if (HeaderProbe.Read(content).Value is not { Format: not ImageFormat.Pdf } header) return null;
         try
         {
             if (header.Format != ImageFormat.Svg) return PrepareRaster(content, header);

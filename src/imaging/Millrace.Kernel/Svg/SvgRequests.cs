@@ -20,8 +20,9 @@ internal static class SvgRequests
                 $"SVG output requires an SVG source, but the source is {header.Format.Title()}. "
                 + "Request another format.");
         }
-        var (document, failure, reason) = SvgSanitizer.Sanitize(request.Source.ToArray(), limits.BytesMax);
-        if (document is null) return ConversionOutcome.From(failure!.Value, reason);
+        var sanitized = SvgSanitizer.Sanitize(request.Source.ToArray(), limits.BytesMax);
+        if (!sanitized.IsSuccess) return ConversionOutcome.From(sanitized.Error.Failure, sanitized.Error.Reason);
+        var document = sanitized.Value;
         var (size, bytes) = (document.Size, document.ToBytes());
         if (bytes.Length > 2L * limits.BytesMax)
         {

@@ -45,7 +45,7 @@ internal static class VideoRequests
                 .Plan();
             var png = Decode(demuxer, track, plan, budget);
             var transform = request.Transform with { Format = request.Transform.GetOutputFormat(header.Format) };
-            var outcome = convert(request with { Source = png, Transform = transform }, HeaderProbe.Read(png).Header!);
+            var outcome = convert(request with { Source = png, Transform = transform }, HeaderProbe.Read(png).Value!);
             if (outcome.Image is not { } image) return outcome;
             if (!isInspection) return ConversionOutcome.From(WithSource(image, header, plan), default);
             found = ImageMetadata.Read(image.Bytes.Span)!;

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Primitives;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Imgproxy;
@@ -24,7 +25,7 @@ public static class ImageUrlReader
     /// <summary>Parses a raw request target that has not been percent-decoded.</summary>
     /// <param name="rawTarget">The request target, starting with a slash. The query string is ignored.</param>
     /// <param name="rules">The URL rules of the server, or of the tenant that owns the URL.</param>
-    public static ImageUrlResult Read(string rawTarget, ImageUrlRules rules)
+    public static Result<ImageUrl, ImageUrlError> Read(string rawTarget, ImageUrlRules rules)
     {
         if (rawTarget.Length > LengthMax) return Reject("path", rawTarget, $"at most {LengthMax} characters");
         return SignedPath.Read(rawTarget, rules.PathPrefix) is { } path
@@ -35,7 +36,7 @@ public static class ImageUrlReader
     /// <summary>
     /// Parses a path without verifying its signature. Paths longer than <see cref="LengthMax"/> are rejected.
     /// </summary>
-    public static ImageUrlResult Read(SignedPath path, ImageUrlRules rules)
+    public static Result<ImageUrl, ImageUrlError> Read(SignedPath path, ImageUrlRules rules)
     {
         if (path.Path.Length > LengthMax) return Reject("path", path.Path, $"at most {LengthMax} characters");
         var draft = new UrlDraft();
@@ -43,15 +44,15 @@ public static class ImageUrlReader
         draft.Choices = rules.Choices;
         var rest = ReplaceSeparator(path.TrimSlashes().Path, rules.ArgumentSeparator).AsSpan(1);
         if (new OptionReader(rules, UrlOptionCatalogue.Catalogue).Read(ref rest, ref draft) is { } wrongOption)
-            return new(null, wrongOption);
+            return wrongOption;
         if (SourceReader.Read(rest, rules, out var source, out var format) is { } wrongSource)
-            return new(null, wrongSource);
+            return wrongSource;
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
         draft.CropsSource |= rules.CropsBeforeRotation;
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);
-        return new(url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) }, null);
+        return url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) };
     }
 
     /// <summary>Rewrites the options at the start of a path to use colons between their arguments.</summary>
@@ -106,7 +107,6 @@ public static class ImageUrlReader
             IgnoredOptions = draft.Ignored ?? ImageUrl.NoTags,
         };
 
-    private static ImageUrlResult Reject(
-        ReadOnlySpan<char> option, ReadOnlySpan<char> value, string allowed) =>
-        new(null, ImageUrlError.Create(option, value, allowed));
+    private static ImageUrlError Reject(ReadOnlySpan<char> option, ReadOnlySpan<char> value, string allowed) =>
+        ImageUrlError.Create(option, value, allowed);
 }

@@ -27,11 +27,11 @@ public sealed class ImgproxyDialect : IUrlDialect
         if (isInfo)
         {
             if (rules.MountOptions?.Check("info", "") is { } unlisted) return new InvalidUrl(unlisted);
-            var (info, infoError) = InfoUrlReader.Read(path, rules);
-            return info is null ? new InvalidUrl(infoError!) : new ParsedInfoUrl(info);
+            var info = InfoUrlReader.Read(path, rules);
+            return info.IsSuccess ? new ParsedInfoUrl(info.Value) : new InvalidUrl(info.Error);
         }
-        var (image, error) = ImageUrlReader.Read(path, rules);
-        return image is null ? new InvalidUrl(error!) : new ParsedImageUrl(image);
+        var image = ImageUrlReader.Read(path, rules);
+        return image.IsSuccess ? new ParsedImageUrl(image.Value) : new InvalidUrl(image.Error);
     }
 
     // If unsigned URLs are allowed and there is no pair, any text can take the place of the signature.
@@ -47,7 +47,7 @@ public sealed class ImgproxyDialect : IUrlDialect
     // A path without a source is not an image URL, so its signature is irrelevant. The source is not decrypted, because
     // the outcome would tell an unauthenticated client whether a ciphertext is valid.
     private static UrlParseResult Reject(string target, ImageUrlRules rules) =>
-        ImageUrlReader.Read(target, rules with { SourceKey = null }).Refusal is { Option: "path" or "source" } error
+        ImageUrlReader.Read(target, rules with { SourceKey = null }).Error is { Option: "path" or "source" } error
             ? new InvalidUrl(error)
             : new InvalidSignature();
 }

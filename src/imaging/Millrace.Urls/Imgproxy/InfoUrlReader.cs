@@ -1,6 +1,7 @@
 using System.Text;
 using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
+using Millrace.Primitives;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Imgproxy;
@@ -22,47 +23,41 @@ public static class InfoUrlReader
     /// <param name="rules">
     /// The rules for resolving the source URL. Presets and the list of allowed options do not apply to info URLs.
     /// </param>
-    public static InfoUrlResult Read(SignedPath path, ImageUrlRules rules)
+    public static Result<InfoUrl, ImageUrlError> Read(SignedPath path, ImageUrlRules rules)
     {
         if (path.Path.Length > ImageUrlReader.LengthMax)
-        {
-            return new(null, ImageUrlError.Create(
-                "path", path.Path, $"at most {ImageUrlReader.LengthMax} characters"));
-        }
+            return ImageUrlError.Create("path", path.Path, $"at most {ImageUrlReader.LengthMax} characters");
         var draft = new UrlDraft();
         var rest = path.TrimSlashes().Path.AsSpan(1);
         if (new OptionReader(ImageUrlRules.Default, InfoOptions.Catalogue).Read(ref rest, ref draft) is { } option)
-            return new(null, option);
-        if (SourceReader.Read(rest, rules, out var source, out var format) is { } refusal) return new(null, refusal);
+            return option;
+        if (SourceReader.Read(rest, rules, out var source, out var format) is { } refusal) return refusal;
         if (!format.IsEmpty)
-            return new(null, ImageUrlError.Create("format", format, "a source URL without an output format suffix"));
-        return new(Build(path, source, in draft) with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) }, null);
+            return ImageUrlError.Create("format", format, "a source URL without an output format suffix");
+        return Build(path, source, in draft) with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) };
     }
 
     /// <summary>Parses info options from a query string, for an image uploaded in the request body.</summary>
     /// <param name="query">The options as query parameters, for example <c>palette=5&amp;blurhash=4:3</c>.</param>
-    public static InfoUrlResult ReadQuery(string query)
+    public static Result<InfoUrl, ImageUrlError> ReadQuery(string query)
     {
         if (query.Length > ImageUrlReader.LengthMax)
-        {
-            return new(null, ImageUrlError.Create(
-                "query", query, $"at most {ImageUrlReader.LengthMax} characters"));
-        }
+            return ImageUrlError.Create("query", query, $"at most {ImageUrlReader.LengthMax} characters");
         var options = new StringBuilder();
         foreach (var (name, value) in QueryStringParser.Split(query))
         {
             if (QueryStringParser.Decode(value) is not { } plain || plain.Contains('/')
                 || InfoOptions.Find(name) is null)
             {
-                return new(null, ImageUrlError.Create(name, value, QueryAllowed));
+                return ImageUrlError.Create(name, value, QueryAllowed);
             }
             options.Append(name).Append(':').Append(plain).Append('/');
         }
         var draft = new UrlDraft();
         ReadOnlySpan<char> rest = options.ToString();
         return new OptionReader(ImageUrlRules.Default, InfoOptions.Catalogue).Read(ref rest, ref draft) is { } refusal
-            ? new(null, refusal)
-            : new(Build(new SignedPath("", ""), "", in draft), null);
+            ? refusal
+            : Build(new SignedPath("", ""), "", in draft);
     }
 
     private static InfoUrl Build(SignedPath path, string source, in UrlDraft draft) => new()

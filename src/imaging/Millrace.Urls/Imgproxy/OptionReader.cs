@@ -136,12 +136,12 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
     private static ImageUrlError? ReadQuery(string query, ref UrlDraft draft)
     {
         var parsing = TransformParser.Parse(query);
-        if (parsing.Refusal is { } refusal) return new(refusal.Parameter, refusal.Value, refusal.Allowed);
+        if (!parsing.IsSuccess) return new(parsing.Error.Parameter, parsing.Error.Value, parsing.Error.Allowed);
         // An API watermark must be uploaded with the request, which is not possible with an image URL.
-        if (parsing.Transform!.Watermark is { } mark)
+        if (parsing.Value.Transform.Watermark is { } mark)
             return new("watermark", mark.Source, "a preset without a watermark");
-        TransformPreset.Apply(parsing.Transform, ref draft);
-        draft.NamesPosition |= parsing.NamesPosition;
+        TransformPreset.Apply(parsing.Value.Transform, ref draft);
+        draft.NamesPosition |= parsing.Value.NamesPosition;
         return null;
     }
 }

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Transforms;
+using Millrace.Primitives;
 
 namespace Millrace.Urls.Imgproxy;
 
@@ -15,14 +16,15 @@ public static class PresetParser
 
     /// <summary>Parses a percent-encoded query string.</summary>
     /// <param name="presets">The presets by name, as in <see cref="ImageUrlRules.Presets"/>.</param>
-    public static TransformParseResult Parse(string query, IReadOnlyDictionary<string, string> presets) =>
+    public static Result<ParsedTransform, TransformError> Parse(
+        string query, IReadOnlyDictionary<string, string> presets) =>
         query.Length <= TransformParser.QueryLengthMax && query.Contains(Parameter, StringComparison.Ordinal)
         && Decode(query) is { } parameters
             ? Parse(parameters, presets)
             : TransformParser.Parse(query);
 
     /// <summary>Parses decoded name-value pairs, in any order.</summary>
-    public static TransformParseResult Parse(
+    public static Result<ParsedTransform, TransformError> Parse(
         IReadOnlyList<KeyValuePair<string, string>> parameters, IReadOnlyDictionary<string, string> presets)
     {
         var lists = parameters.Where(each => each.Key == Parameter).Select(each => each.Value).ToList();
@@ -40,7 +42,7 @@ public static class PresetParser
         }
         foreach (var (key, _) in parameters) inherited.Remove(key);
         var result = TransformParser.Parse(inherited.Concat(parameters.Where(each => each.Key != Parameter)));
-        return result with { NamesPosition = result.NamesPosition || namesPosition };
+        return result.IsSuccess && namesPosition ? result.Value with { NamesPosition = true } : result;
     }
 
     private static List<KeyValuePair<string, string>>? Expand(
@@ -55,7 +57,7 @@ public static class PresetParser
             Defaults = text,
             Presets = presets.Where(each => each.Key != OptionReader.DefaultPreset).ToDictionary(),
         };
-        if (ImageUrlReader.Read("/unsafe/plain/local:///any", rules).Url is not { } url) return null;
+        if (ImageUrlReader.Read("/unsafe/plain/local:///any", rules).Value is not { } url) return null;
         namesPosition |= url.NamesPosition;
         return Decode(TransformSerializer.Write(url.GetKnownTransform()));
     }
@@ -73,6 +75,6 @@ public static class PresetParser
         return decoded;
     }
 
-    private static TransformParseResult Reject(string value, string allowed) =>
-        new(null, TransformError.Create(Parameter, value, allowed));
+    private static TransformError Reject(string value, string allowed) =>
+        TransformError.Create(Parameter, value, allowed);
 }

@@ -73,8 +73,9 @@ public static class UrlOptionWriter
     {
         // The format is left out of the comparison, because the URL's encoder options depend on the chosen format.
         var path = string.Concat(options.Where(option => option != UrlOptionSyntax.AutoFormat).Select(o => "/" + o));
-        var (url, error) = ImageUrlReader.Read($"/unsafe{path}/plain/local:///image", rules);
-        if (url is null) return [error!.Option];
+        var parsed = ImageUrlReader.Read($"/unsafe{path}/plain/local:///image", rules);
+        if (!parsed.IsSuccess) return [parsed.Error.Option];
+        var url = parsed.Value;
         ImageFormat[] formats = url.Format is { } named ? [named] : CommonFormats;
         var pairs = formats
             .Select(format => (CanonicalTransform.WithFormat(expected, format), url.GetTransformFor(format))).ToList();

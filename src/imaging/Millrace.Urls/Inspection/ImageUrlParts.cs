@@ -34,8 +34,8 @@ internal sealed record ImageUrlParts(string Info, string? Signature, string Path
     {
         var path = new SignedPath(Signature ?? "-", Path);
         return Info.Length > 0
-            ? InfoUrlReader.Read(path, rules).Refusal
-            : ImageUrlReader.Read(path, rules).Refusal;
+            ? InfoUrlReader.Read(path, rules).Error
+            : ImageUrlReader.Read(path, rules).Error;
     }
 
     // A signature contains no argument separator and is never "plain" or "enc".

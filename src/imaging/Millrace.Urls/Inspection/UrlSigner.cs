@@ -94,10 +94,11 @@ public static class UrlSigner
     private static string? AddTransform(SignUrlRequest request, ImageUrlRules rules, List<string> options)
     {
         var parsing = TransformParser.Parse(request.Transform ?? "");
-        if (parsing.Transform is not { } transform) return parsing.Refusal!.ToString();
+        if (!parsing.IsSuccess) return parsing.Error.ToString();
+        var (transform, namesPosition) = parsing.Value;
         var isOriginal = new[] { request.Source, rules.BaseUrl }
             .Any(url => url?.StartsWith("original:", StringComparison.Ordinal) == true);
-        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, isOriginal && parsing.NamesPosition);
+        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, isOriginal && namesPosition);
         options.AddRange(written.Options);
         return written.Unsupported.Count == 0
             ? null

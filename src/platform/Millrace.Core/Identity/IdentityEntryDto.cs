@@ -1,5 +1,6 @@
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Identity;
 
@@ -49,15 +50,15 @@ internal sealed class IdentityEntryDto
         return form;
     }
 
-    public IdentityParseResult<IdentityEntry> ToEntry()
+    public Result<IdentityEntry, string> ToEntry()
     {
-        if (Revision < 1) return new(null, "A plan, tenant or key entry has a missing or invalid revision.");
+        if (Revision < 1) return "A plan, tenant or key entry has a missing or invalid revision.";
         return Kind switch
         {
             PlanKind => ToPlan(),
             TenantKind => ToTenant(),
             KeyKind => ToKey(),
-            _ => new(null, "An identity feed entry has a kind that this version does not support."),
+            _ => "An identity feed entry has a kind that this version does not support.",
         };
     }
 
@@ -81,21 +82,21 @@ internal sealed class IdentityEntryDto
         Expires = key.ExpiresAt,
     };
 
-    private IdentityParseResult<IdentityEntry> ToPlan() =>
+    private Result<IdentityEntry, string> ToPlan() =>
         IdentityNames.IsValid(Plan) && Limits?.ToLimits() is { } limits
-            ? new(new PlanEntry { Revision = Revision, IsRemoved = Removed, Plan = Plan!, Limits = limits }, "")
-            : new(null, "A plan entry has an invalid name or invalid limits.");
+            ? new PlanEntry { Revision = Revision, IsRemoved = Removed, Plan = Plan!, Limits = limits }
+            : "A plan entry has an invalid name or invalid limits.";
 
-    private IdentityParseResult<IdentityEntry> ToTenant()
+    private Result<IdentityEntry, string> ToTenant()
     {
         if (!IdentityNames.IsValid(Tenant) || !IdentityNames.IsValid(Plan))
-            return new(null, "A tenant entry has a missing or invalid tenant ID or plan name.");
+            return "A tenant entry has a missing or invalid tenant ID or plan name.";
         if (State is not { } state || !Enum.IsDefined((TenantState)state))
-            return new(null, "A tenant entry has a state that this version does not support.");
+            return "A tenant entry has a state that this version does not support.";
         var (limits, extras) = (Limits?.ToLimits(), Extras?.ToExtras());
         if (limits is null != Limits is null || extras is null != Extras is null)
-            return new(null, "A tenant entry has invalid limits or settings.");
-        return new(new TenantEntry
+            return "A tenant entry has invalid limits or settings.";
+        return new TenantEntry
         {
             Revision = Revision,
             IsRemoved = Removed,
@@ -104,16 +105,16 @@ internal sealed class IdentityEntryDto
             Plan = Plan!,
             Limits = limits,
             Extras = extras,
-        }, "");
+        };
     }
 
-    private IdentityParseResult<IdentityEntry> ToKey()
+    private Result<IdentityEntry, string> ToKey()
     {
         if (!KeyHash.TryParse(Hash, out var hash) || Id is not { Length: > 0 and <= IdLengthMax })
-            return new(null, "A key entry has a missing or invalid hash or ID.");
+            return "A key entry has a missing or invalid hash or ID.";
         if (!IdentityNames.IsValid(Tenant) || Scopes is not { } scopes)
-            return new(null, "A key entry has a missing or invalid tenant or scopes field.");
-        return new(new KeyEntry
+            return "A key entry has a missing or invalid tenant or scopes field.";
+        return new KeyEntry
         {
             Revision = Revision,
             IsRemoved = Removed,
@@ -122,7 +123,7 @@ internal sealed class IdentityEntryDto
             Tenant = Tenant!,
             Scopes = (KeyScopes)scopes,
             ExpiresAt = Expires,
-        }, "");
+        };
     }
 }
 

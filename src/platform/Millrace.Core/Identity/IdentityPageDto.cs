@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Identity;
 
@@ -15,18 +16,18 @@ internal abstract class VersionedFeedDto
         return forms;
     }
 
-    protected static IdentityParseResult<IReadOnlyList<IdentityEntry>> Read(List<IdentityEntryDto?>? forms)
+    protected static Result<IReadOnlyList<IdentityEntry>, string> Read(List<IdentityEntryDto?>? forms)
     {
-        if (forms is null) return new(null, "The entries field is missing.");
+        if (forms is null) return "The entries field is missing.";
         var entries = new List<IdentityEntry>(forms.Count);
         foreach (var form in forms)
         {
-            if (form is null) return new(null, "The entries field contains null.");
+            if (form is null) return "The entries field contains null.";
             var reading = form.ToEntry();
-            if (reading.Value is null) return new(null, reading.Reason);
+            if (!reading.IsSuccess) return reading.Error;
             entries.Add(reading.Value);
         }
-        return new(entries, "");
+        return entries;
     }
 }
 
@@ -69,19 +70,17 @@ internal sealed class IdentityPageDto : VersionedFeedDto
         Entries = ToDtos(page.Entries),
     };
 
-    public IdentityParseResult<IdentityPage> ToPage()
+    public Result<IdentityPage, string> ToPage()
     {
         if (Reaches is not { } reaches || Head is not { } head || At is not { } at || LiveEdges is not { } edges)
-        {
-            return new(null,
-                "The identity feed page is missing a required field ('reaches', 'head', 'at' or 'liveEdges').");
-        }
+            return "The identity feed page is missing a required field ('reaches', 'head', 'at' or 'liveEdges').";
         if (!AreRevisionsValid(reaches, head) || edges < 1)
-            return new(null, "The identity feed page has invalid revision numbers or an invalid 'liveEdges' value.");
+            return "The identity feed page has invalid revision numbers or an invalid 'liveEdges' value.";
         if (History is not null && !IdentityNames.IsValid(History))
-            return new(null, "The identity feed page has an invalid 'history' field.");
+            return "The identity feed page has an invalid 'history' field.";
         var entries = Read(Entries);
-        return entries.Value is null ? new(null, entries.Reason) : AddRegions(
+        if (!entries.IsSuccess) return entries.Error;
+        return AddRegions(
             new IdentityPage
             {
                 Entries = entries.Value,
@@ -95,13 +94,13 @@ internal sealed class IdentityPageDto : VersionedFeedDto
             });
     }
 
-    private IdentityParseResult<IdentityPage> AddRegions(IdentityPage page)
+    private Result<IdentityPage, string> AddRegions(IdentityPage page)
     {
-        if (Regions is null) return new(page, "");
+        if (Regions is null) return page;
         var regions = TenantExtrasDto.ConvertAll(Regions, region => region.ToRegion());
         return regions is not null && (ReaderRegion is null || RegionNames.IsValid(ReaderRegion))
-            ? new(page with { Regions = regions, ReaderRegion = ReaderRegion }, "")
-            : new(null, "The identity feed page has an invalid 'regions' or 'readerRegion' field.");
+            ? page with { Regions = regions, ReaderRegion = ReaderRegion }
+            : "The identity feed page has an invalid 'regions' or 'readerRegion' field.";
     }
 
     // A page that requests a snapshot is checked less strictly, because the reader's revision can be higher than that
@@ -118,7 +117,7 @@ internal sealed class IdentityEntriesDto : VersionedFeedDto
     public static IdentityEntriesDto From(IReadOnlyList<IdentityEntry> entries) =>
         new() { V = IdentitySerializer.Version, Entries = ToDtos(entries) };
 
-    public IdentityParseResult<IReadOnlyList<IdentityEntry>> ToEntries() => Read(Entries);
+    public Result<IReadOnlyList<IdentityEntry>, string> ToEntries() => Read(Entries);
 }
 
 /// <summary>The wire format of an <see cref="IdentityDigest"/>.</summary>
@@ -139,12 +138,11 @@ internal sealed class IdentityDigestDto : VersionedFeedDto
         Sum = digest.Sum.ToString("x16", CultureInfo.InvariantCulture),
     };
 
-    public IdentityParseResult<IdentityDigest> ToDigest() =>
+    public Result<IdentityDigest, string> ToDigest() =>
         Revision is { } revision && Entries is { } entries && Sum is { Length: 16 }
             && ulong.TryParse(Sum, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var sum)
-                ? new(new IdentityDigest(revision, entries, sum), "")
-                : new(default,
-                    "The tenant data checksum has a missing or invalid 'revision', 'entries' or 'sum' field.");
+                ? new IdentityDigest(revision, entries, sum)
+                : "The tenant data checksum has a missing or invalid 'revision', 'entries' or 'sum' field.";
 }
 
 [JsonSourceGenerationOptions(

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Identity;
 
@@ -33,43 +34,36 @@ public static class IdentitySerializer
         JsonSerializer.SerializeToUtf8Bytes(IdentityDigestDto.From(digest), IdentityJson.Default.IdentityDigestDto);
 
     /// <summary>Parses a page. Never throws.</summary>
-    public static IdentityParseResult<IdentityPage> ReadPage(ReadOnlySpan<byte> text) =>
+    public static Result<IdentityPage, string> ReadPage(ReadOnlySpan<byte> text) =>
         Read(text, IdentityJson.Default.IdentityPageDto, form => form.ToPage());
 
     /// <summary>Parses the result of a key lookup. Never throws.</summary>
-    public static IdentityParseResult<IReadOnlyList<IdentityEntry>> ReadEntries(ReadOnlySpan<byte> text) =>
+    public static Result<IReadOnlyList<IdentityEntry>, string> ReadEntries(ReadOnlySpan<byte> text) =>
         Read(text, IdentityJson.Default.IdentityEntriesDto, form => form.ToEntries());
 
     /// <summary>Parses a digest. Never throws.</summary>
-    public static IdentityParseResult<IdentityDigest> ReadDigest(ReadOnlySpan<byte> text) =>
+    public static Result<IdentityDigest, string> ReadDigest(ReadOnlySpan<byte> text) =>
         Read(text, IdentityJson.Default.IdentityDigestDto, form => form.ToDigest());
 
-    private static IdentityParseResult<T> Read<TForm, T>(
-        ReadOnlySpan<byte> text, JsonTypeInfo<TForm> type, Func<TForm, IdentityParseResult<T>> convert)
+    private static Result<T, string> Read<TForm, T>(
+        ReadOnlySpan<byte> text, JsonTypeInfo<TForm> type, Func<TForm, Result<T, string>> convert)
         where TForm : VersionedFeedDto
+        where T : notnull
     {
-        if (text.Length > BytesMax) return new(default, $"The document is larger than {BytesMax} bytes.");
+        if (text.Length > BytesMax) return $"The document is larger than {BytesMax} bytes.";
         try
         {
             var form = JsonSerializer.Deserialize(text, type);
-            if (form is null) return new(default, "The document is null.");
+            if (form is null) return "The document is null.";
             return form.V == Version
                 ? convert(form)
-                : new(default, FormattableString.Invariant(
-                    $"The document has format version {form.V}, but only version {Version} is supported."));
+                : FormattableString.Invariant(
+                    $"The document has format version {form.V}, but only version {Version} is supported.");
         }
         catch (JsonException exception)
         {
             // Report only the position, because the content includes secrets.
-            return new(default, $"The JSON is invalid at {exception.Path} (byte {exception.BytePositionInLine}).");
+            return $"The JSON is invalid at {exception.Path} (byte {exception.BytePositionInLine}).";
         }
     }
-}
-
-/// <summary>The result of parsing feed data.</summary>
-/// <param name="Value">The parsed value. Undefined if parsing failed.</param>
-/// <param name="Reason">An error message for the operator, or an empty string on success.</param>
-public readonly record struct IdentityParseResult<T>(T? Value, string Reason)
-{
-    public bool IsSuccess => Reason.Length == 0;
 }

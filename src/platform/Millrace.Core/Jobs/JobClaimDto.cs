@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Jobs;
 
@@ -25,13 +26,13 @@ internal sealed class JobClaimDto : VersionedJobDto
         Starts = claim.Starts,
     };
 
-    public JobParseResult<JobClaim> ToClaim()
+    public Result<JobClaim, string> ToClaim()
     {
         if (Id is not { } id || At is not { } at || Starts < 0)
-            return new(null, "The job claim record is missing its ID or timestamp, or has a negative start count.");
+            return "The job claim record is missing its ID or timestamp, or has a negative start count.";
         return By is { } by && Enum.IsDefined((JobClaimant)by)
-            ? new(new JobClaim(id, (JobClaimant)by, Name ?? "", at, Starts), "")
-            : new(null, "The job claim record has an unknown owner type in its 'by' field.");
+            ? new JobClaim(id, (JobClaimant)by, Name ?? "", at, Starts)
+            : "The job claim record has an unknown owner type in its 'by' field.";
     }
 }
 
@@ -55,13 +56,13 @@ internal sealed class IdempotencyEntryDto : VersionedJobDto
         Stage = (int)entry.Stage,
     };
 
-    public JobParseResult<IdempotencyEntry> ToEntry()
+    public Result<IdempotencyEntry, string> ToEntry()
     {
         if (Id is not { } id || At is not { } at || !Sha256Text.IsValid(Payload))
-            return new(null, "The idempotency entry is missing its ID or timestamp, or has an invalid payload hash.");
+            return "The idempotency entry is missing its ID or timestamp, or has an invalid payload hash.";
         return Stage is { } stage && Enum.IsDefined((IdempotencyStage)stage)
-            ? new(new IdempotencyEntry(id, Payload!, at, (IdempotencyStage)stage), "")
-            : new(null, "The stored idempotency key record has an unknown value in its 'stage' field.");
+            ? new IdempotencyEntry(id, Payload!, at, (IdempotencyStage)stage)
+            : "The stored idempotency key record has an unknown value in its 'stage' field.";
     }
 }
 
@@ -88,9 +89,9 @@ internal sealed class DeadJobDto : VersionedJobDto
         At = dead.At,
     };
 
-    public JobParseResult<DeadJob> ToDead() => Id is { } id && At is { } at && !string.IsNullOrEmpty(Tenant)
-        ? new(new DeadJob(id, Tenant, Reason ?? "", Attempts, at), "")
-        : new(null, "The dead-lettered job record is missing its ID, tenant or timestamp.");
+    public Result<DeadJob, string> ToDead() => Id is { } id && At is { } at && !string.IsNullOrEmpty(Tenant)
+        ? new DeadJob(id, Tenant, Reason ?? "", Attempts, at)
+        : "The dead-lettered job record is missing its ID, tenant or timestamp.";
 }
 
 /// <summary>The source-generated JSON context for stored job objects.</summary>

@@ -1,6 +1,7 @@
 using Millrace.Core.Objects;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Jobs;
 
@@ -37,16 +38,16 @@ internal sealed class JobOutcomeDto : VersionedJobDto
         Transforms = [.. outcome.Transforms.Select(TransformOutcomeDto.From)],
     };
 
-    public JobParseResult<JobOutcome> ToOutcome()
+    public Result<JobOutcome, string> ToOutcome()
     {
         if (Id is not { } id || string.IsNullOrEmpty(Tenant) || Attempt is not { } attempt)
-            return new(null, "The stored job result is missing its job ID, tenant or attempt ID.");
+            return "The stored job result is missing its job ID, tenant or attempt ID.";
         if (FinishedAt is not { } finished || Attempts < 0)
-            return new(null, "The stored job result has no finish time, or its attempt count is negative.");
+            return "The stored job result has no finish time, or its attempt count is negative.";
         var transforms = (Transforms ?? []).ConvertAll(form => form?.ToOutcome());
-        if (transforms.Contains(null)) return new(null, "The stored job result contains an invalid transform.");
+        if (transforms.Contains(null)) return "The stored job result contains an invalid transform.";
         if (Cancelled == (transforms.Count > 0))
-            return new(null, "The stored job result must either be canceled or contain transforms, but not both.");
+            return "The stored job result must either be canceled or contain transforms, but not both.";
         var outcome = new JobOutcome
         {
             Id = id,
@@ -58,7 +59,7 @@ internal sealed class JobOutcomeDto : VersionedJobDto
             Attempt = attempt,
             Transforms = transforms!,
         };
-        return new(outcome, "");
+        return outcome;
     }
 }
 

@@ -1,5 +1,6 @@
 using Millrace.Core.Objects;
 using Millrace.Imaging.Formats;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Jobs;
 
@@ -54,12 +55,12 @@ internal sealed class JobRecordDto : VersionedJobDto
         Trace = record.Trace,
     };
 
-    public JobParseResult<JobRecord> ToRecord()
+    public Result<JobRecord, string> ToRecord()
     {
-        if (Id is not { } id || string.IsNullOrEmpty(Tenant)) return new(null, "The job record has no ID or tenant.");
+        if (Id is not { } id || string.IsNullOrEmpty(Tenant)) return "The job record has no ID or tenant.";
         if (AcceptedAt is not { } accepted || ExpiresAt is not { } expires)
-            return new(null, "The job record has no acceptance time or expiration time.");
-        if (Source?.ToSource() is not { } source) return new(null, "The job record has a missing or invalid source.");
+            return "The job record has no acceptance time or expiration time.";
+        if (Source?.ToSource() is not { } source) return "The job record has a missing or invalid source.";
         return ReadTransforms() is { } transforms
             ? AddWatermark(new JobRecord
             {
@@ -73,15 +74,15 @@ internal sealed class JobRecordDto : VersionedJobDto
                 Webhook = Webhook,
                 Trace = Trace,
             })
-            : new(null, "The job record has missing or invalid transforms.");
+            : "The job record has missing or invalid transforms.";
     }
 
-    private JobParseResult<JobRecord> AddWatermark(JobRecord record)
+    private Result<JobRecord, string> AddWatermark(JobRecord record)
     {
-        if (Watermark is null) return new(record, "");
+        if (Watermark is null) return record;
         return Watermark.ToSource() is { } watermark
-            ? new(record with { Watermark = watermark }, "")
-            : new(null, "The job record has an invalid watermark.");
+            ? record with { Watermark = watermark }
+            : "The job record has an invalid watermark.";
     }
 
     private List<JobTransform>? ReadTransforms()

@@ -1,5 +1,6 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Jobs;
 
@@ -94,7 +95,7 @@ public sealed class JobRepository(IObjectStore store)
     }
 
     private async Task<T?> ReadAsync<T>(
-        ObjectKey key, Func<byte[], JobParseResult<T>> read, CancellationToken cancellationToken)
+        ObjectKey key, Func<byte[], Result<T, string>> read, CancellationToken cancellationToken)
         where T : class
     {
         await using var found = await store.GetAsync(key, range: null, cancellationToken);
@@ -104,8 +105,8 @@ public sealed class JobRepository(IObjectStore store)
         var text = new byte[found.Head.Length];
         var length = await found.Content.ReadAtLeastAsync(text, text.Length, false, cancellationToken);
         if (length < text.Length) throw CreateReadError(key, "The content is truncated.");
-        var (value, reason) = read(text);
-        return value ?? throw CreateReadError(key, reason);
+        var parsed = read(text);
+        return parsed.IsSuccess ? parsed.Value : throw CreateReadError(key, parsed.Error);
     }
 
     private static ObjectStoreException CreateReadError(ObjectKey key, string reason) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Jobs;
 
@@ -35,51 +36,45 @@ public static class JobSerializer
         JsonSerializer.SerializeToUtf8Bytes(DeadJobDto.From(dead), JobJson.Default.DeadJobDto);
 
     /// <summary>Parses a job record. Invalid input is reported in the result instead of by an exception.</summary>
-    public static JobParseResult<JobRecord> ReadRecord(ReadOnlySpan<byte> text) =>
+    public static Result<JobRecord, string> ReadRecord(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.JobRecordDto, form => form.ToRecord());
 
     /// <summary>Parses a job outcome. Invalid input is reported in the result instead of by an exception.</summary>
-    public static JobParseResult<JobOutcome> ReadOutcome(ReadOnlySpan<byte> text) =>
+    public static Result<JobOutcome, string> ReadOutcome(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.JobOutcomeDto, form => form.ToOutcome());
 
     /// <summary>Parses a job claim. Invalid input is reported in the result instead of by an exception.</summary>
-    public static JobParseResult<JobClaim> ReadClaim(ReadOnlySpan<byte> text) =>
+    public static Result<JobClaim, string> ReadClaim(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.JobClaimDto, form => form.ToClaim());
 
     /// <summary>
     /// Parses an idempotency entry. Invalid input is reported in the result instead of by an exception.
     /// </summary>
-    public static JobParseResult<IdempotencyEntry> ReadIdempotency(ReadOnlySpan<byte> text) =>
+    public static Result<IdempotencyEntry, string> ReadIdempotency(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.IdempotencyEntryDto, form => form.ToEntry());
 
     /// <summary>Parses a dead job entry. Invalid input is reported in the result instead of by an exception.</summary>
-    public static JobParseResult<DeadJob> ReadDead(ReadOnlySpan<byte> text) =>
+    public static Result<DeadJob, string> ReadDead(ReadOnlySpan<byte> text) =>
         Read(text, JobJson.Default.DeadJobDto, form => form.ToDead());
 
-    private static JobParseResult<T> Read<TForm, T>(
-        ReadOnlySpan<byte> text, JsonTypeInfo<TForm> type, Func<TForm, JobParseResult<T>> convert)
+    private static Result<T, string> Read<TForm, T>(
+        ReadOnlySpan<byte> text, JsonTypeInfo<TForm> type, Func<TForm, Result<T, string>> convert)
         where TForm : VersionedJobDto
         where T : class
     {
-        if (text.Length > BytesMax) return new(null, $"The object is larger than {BytesMax} bytes.");
+        if (text.Length > BytesMax) return $"The object is larger than {BytesMax} bytes.";
         try
         {
             var form = JsonSerializer.Deserialize(text, type);
-            if (form is null) return new(null, "The JSON value is null.");
+            if (form is null) return "The JSON value is null.";
             return form.V == Version
                 ? convert(form)
-                : new(null, FormattableString.Invariant(
-                    $"The format version is {form.V}, but this build only supports version {Version}."));
+                : FormattableString.Invariant(
+                    $"The format version is {form.V}, but this build only supports version {Version}.");
         }
         catch (JsonException exception)
         {
-            return new(null, $"The JSON is invalid: {exception.Message}");
+            return $"The JSON is invalid: {exception.Message}";
         }
     }
 }
-
-/// <summary>A parsed value, or the reason that parsing failed.</summary>
-/// <param name="Value">The value, or null if parsing failed.</param>
-/// <param name="Reason">A one-sentence error message for operators, or an empty string on success.</param>
-public readonly record struct JobParseResult<T>(T? Value, string Reason)
-    where T : class;

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Millrace.Imaging.Dialects;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Outbound;
 
@@ -24,26 +25,30 @@ public static class OutboundUrl
     private const int NameLengthMax = 253;
     private const int LabelLengthMax = 63;
 
-    /// <summary>Parses a URL and validates it against the rules. Never throws.</summary>
-    public static OutboundUrlResult Check(string? text, OutboundRules rules)
+    /// <summary>
+    /// Parses a URL and validates it against the rules. Never throws. The IP addresses of a host name are checked
+    /// later, when the connection is opened.
+    /// </summary>
+    public static Result<Uri, UrlRejection> Check(string? text, OutboundRules rules)
     {
-        if (text is null or "" || !HasOnlyAllowedCharacters(text)) return new(OutboundUrlError.NotAUrl);
-        if (text.Length > rules.UrlLengthMax) return new(OutboundUrlError.TooLong);
+        if (text is null or "" || !HasOnlyAllowedCharacters(text)) return new UrlRejection(OutboundUrlError.NotAUrl);
+        if (text.Length > rules.UrlLengthMax) return new UrlRejection(OutboundUrlError.TooLong);
         var isHttps = text.StartsWith(Https, StringComparison.OrdinalIgnoreCase);
         if (!isHttps && !(rules.AllowsHttp && text.StartsWith(Http, StringComparison.OrdinalIgnoreCase)))
-            return new(OutboundUrlError.Scheme);
+            return new UrlRejection(OutboundUrlError.Scheme);
         var rest = text[(isHttps ? Https : Http).Length..];
         var end = rest.AsSpan().IndexOfAny("/?#");
         return CheckAuthority(text, end < 0 ? rest : rest[..end], isHttps, rules);
     }
 
-    private static OutboundUrlResult CheckAuthority(string text, string authority, bool isHttps, OutboundRules rules)
+    private static Result<Uri, UrlRejection> CheckAuthority(
+        string text, string authority, bool isHttps, OutboundRules rules)
     {
-        if (authority.Contains('@')) return new(OutboundUrlError.UserInfo);
-        if (Split(authority, isHttps) is not { } parts) return new(OutboundUrlError.NotAUrl);
-        if (CheckHost(parts.Host, rules) is { } refusal) return new(refusal);
-        if (!rules.AllowsPort(isHttps, parts.Port)) return new(OutboundUrlError.Port);
-        return ParseIfConsistent(text, parts) is { } url ? new(url) : new(OutboundUrlError.NotAUrl);
+        if (authority.Contains('@')) return new UrlRejection(OutboundUrlError.UserInfo);
+        if (Split(authority, isHttps) is not { } parts) return new UrlRejection(OutboundUrlError.NotAUrl);
+        if (CheckHost(parts.Host, rules) is { } refusal) return new UrlRejection(refusal);
+        if (!rules.AllowsPort(isHttps, parts.Port)) return new UrlRejection(OutboundUrlError.Port);
+        return ParseIfConsistent(text, parts) is { } url ? url : new UrlRejection(OutboundUrlError.NotAUrl);
     }
 
     private static OutboundUrlError? CheckHost(string host, OutboundRules rules)
@@ -136,19 +141,8 @@ public static class OutboundUrl
             : null;
 }
 
-/// <summary>The result of validating a URL: either the parsed URL or the reason for rejecting it.</summary>
-public readonly record struct OutboundUrlResult
+/// <summary>The reason for rejecting a URL.</summary>
+public sealed record UrlRejection(OutboundUrlError Kind)
 {
-    internal OutboundUrlResult(Uri url) => Url = url;
-
-    internal OutboundUrlResult(OutboundUrlError refusal) => Refusal = refusal;
-
-    /// <summary>The parsed URL, or null if the URL was rejected.</summary>
-    public Uri? Url { get; }
-
-    /// <summary>
-    /// The reason for rejection, or null if the URL is allowed. The IP addresses of a host name are checked later, when
-    /// the connection is opened.
-    /// </summary>
-    public OutboundUrlError? Refusal { get; }
+    public string Message => Kind.GetMessage();
 }

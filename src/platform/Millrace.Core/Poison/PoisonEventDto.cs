@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Poison;
 
@@ -87,36 +88,33 @@ internal sealed class PoisonEventDto
         return form;
     }
 
-    public PoisonEventReadResult ToEvent()
+    public Result<PoisonEvent, string> ToEvent()
     {
         if (V != PoisonEventSerializer.Version)
         {
             var found = V?.ToString(CultureInfo.InvariantCulture) ?? "missing";
-            return PoisonEventSerializer.Fail(
-                $"The event version is {found}, but this build requires {PoisonEventSerializer.Version}.");
+            return $"The event version is {found}, but this build requires {PoisonEventSerializer.Version}.";
         }
-        if (GetValidationError() is { } missing) return PoisonEventSerializer.Fail(missing);
+        if (GetValidationError() is { } missing) return missing;
         var subject = new Fingerprint(Fingerprint!);
         var at = DateTimeOffset.FromUnixTimeMilliseconds(AtMs!.Value);
         return Kind switch
         {
             Strike when string.IsNullOrEmpty(Tenant) || Cause is null =>
-                PoisonEventSerializer.Fail("The kernel crash event has no tenant or no cause."),
-            Strike => new(new PoisonEvent.Struck(
+                "The kernel crash event has no tenant or no cause.",
+            Strike => new PoisonEvent.Struck(
                 new(Id!.Value, subject, Tenant!, GetCause(), By!, at, GetRequestFingerprint(),
-                    GetWorkKind(), GetAttempt())), ""),
+                    GetWorkKind(), GetAttempt())),
             Acquittal when StrikeId is null || GetRequestFingerprint() is null =>
-                PoisonEventSerializer.Fail(
-                    "The event that clears a recorded crash has no 'strike' field (the crash ID) "
-                    + "or no valid request fingerprint."),
-            Acquittal => new(
-                new PoisonEvent.Acquitted(Id!.Value, StrikeId!.Value, subject, GetRequestFingerprint()!.Value, By!, at)
-                {
-                    IsWithdrawal = Withdrawn,
-                },
-                ""),
-            Release => new(new PoisonEvent.Released(Id!.Value, subject, By!, at), ""),
-            _ => PoisonEventSerializer.Fail($"The event kind '{Kind}' is unknown."),
+                "The event that clears a recorded crash has no 'strike' field (the crash ID) "
+                + "or no valid request fingerprint.",
+            Acquittal => new PoisonEvent.Acquitted(
+                Id!.Value, StrikeId!.Value, subject, GetRequestFingerprint()!.Value, By!, at)
+            {
+                IsWithdrawal = Withdrawn,
+            },
+            Release => new PoisonEvent.Released(Id!.Value, subject, By!, at),
+            _ => $"The event kind '{Kind}' is unknown.",
         };
     }
 

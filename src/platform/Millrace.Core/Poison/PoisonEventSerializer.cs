@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Poison;
 
@@ -26,24 +27,17 @@ public static class PoisonEventSerializer
     }
 
     /// <summary>Deserializes an event, or returns the reason why this build cannot read it. Never throws.</summary>
-    public static PoisonEventReadResult Read(ReadOnlySpan<byte> text)
+    public static Result<PoisonEvent, string> Read(ReadOnlySpan<byte> text)
     {
-        if (text.Length > BytesMax) return Fail($"The event is {text.Length} bytes long; the limit is {BytesMax}.");
+        if (text.Length > BytesMax) return $"The event is {text.Length} bytes long; the limit is {BytesMax}.";
         try
         {
             var form = JsonSerializer.Deserialize(text, PoisonJson.Default.PoisonEventDto);
-            return form is null ? Fail("The event must be a JSON object, not null.") : form.ToEvent();
+            return form is null ? "The event must be a JSON object, not null." : form.ToEvent();
         }
         catch (JsonException exception)
         {
-            return Fail($"The message is not a valid event: {exception.Message}");
+            return $"The message is not a valid event: {exception.Message}";
         }
     }
-
-    internal static PoisonEventReadResult Fail(string reason) => new(null, reason);
 }
-
-/// <summary>The result of deserializing an event. Callers skip an unreadable message and log the reason.</summary>
-/// <param name="Event">The event, or null if the message is unreadable.</param>
-/// <param name="Reason">An error message for the operator. Empty on success.</param>
-public readonly record struct PoisonEventReadResult(PoisonEvent? Event, string Reason);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Millrace.Core.Identity;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Purges;
 
@@ -27,32 +28,32 @@ public static class PurgeProtocol
 
     /// <summary>Parses a page. Never throws.</summary>
     /// <param name="after">The position that was requested.</param>
-    public static IdentityParseResult<PurgePage> Read(ReadOnlySpan<byte> text, long after)
+    public static Result<PurgePage, string> Read(ReadOnlySpan<byte> text, long after)
     {
         try
         {
             return JsonSerializer.Deserialize(text, PurgeJson.Default.PurgePageDto) is { } page
                 ? ToPage(page, after)
-                : new(null, "The document is null.");
+                : "The document is null.";
         }
         catch (JsonException exception)
         {
-            return new(null, $"The JSON is invalid at {exception.Path} (byte {exception.BytePositionInLine}).");
+            return $"The JSON is invalid at {exception.Path} (byte {exception.BytePositionInLine}).";
         }
     }
 
-    private static IdentityParseResult<PurgePage> ToPage(PurgePageDto page, long after)
+    private static Result<PurgePage, string> ToPage(PurgePageDto page, long after)
     {
         var purges = new List<CachePurge>(page.Purges.Count);
         foreach (var purge in page.Purges)
         {
-            if (purge is null || purge.Position <= after) return new(null, "The purges are not in ascending order.");
+            if (purge is null || purge.Position <= after) return "The purges are not in ascending order.";
             var scope = purge.Scope is null ? null : PurgeScope.Parse(purge.Scope);
-            if (scope is null && purge.Scope is not null) return new(null, "A purge has an invalid 'scope' field.");
+            if (scope is null && purge.Scope is not null) return "A purge has an invalid 'scope' field.";
             purges.Add(new(purge.Position, purge.At, scope));
             after = purge.Position;
         }
-        return new(new(purges, page.HasMore && purges.Count > 0), "");
+        return new PurgePage(purges, page.HasMore && purges.Count > 0);
     }
 }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Identity;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Status;
 
@@ -20,17 +21,17 @@ public static class StatusProtocol
         JsonSerializer.SerializeToUtf8Bytes(new StatusResponseDto(releases), StatusJson.Default.StatusResponseDto);
 
     /// <summary>Parses the response to a report. Never throws.</summary>
-    public static IdentityParseResult<IReadOnlyList<QuarantineRelease>> ReadReleases(ReadOnlySpan<byte> text)
+    public static Result<IReadOnlyList<QuarantineRelease>, string> ReadReleases(ReadOnlySpan<byte> text)
     {
         try
         {
             return JsonSerializer.Deserialize(text, StatusJson.Default.StatusResponseDto) is { } response
-                ? new([.. response.Releases.OfType<QuarantineRelease>()], "")
-                : new(null, "The document is null.");
+                ? response.Releases.OfType<QuarantineRelease>().ToList()
+                : "The document is null.";
         }
         catch (JsonException exception)
         {
-            return new(null, $"The JSON is invalid at {exception.Path}.");
+            return $"The JSON is invalid at {exception.Path}.";
         }
     }
 }

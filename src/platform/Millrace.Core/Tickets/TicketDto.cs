@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Tickets;
 
@@ -64,36 +65,33 @@ internal sealed class TicketDto
         Newer = ticket.Newer?.ToDictionary(),
     };
 
-    public TicketReadResult ToTicket()
+    public Result<Ticket, string> ToTicket()
     {
         if (V != TicketSerializer.Version)
         {
             var found = V?.ToString(CultureInfo.InvariantCulture) ?? "missing";
-            return TicketSerializer.Fail(
-                $"The ticket version is {found}, but this build requires {TicketSerializer.Version}.");
+            return $"The ticket version is {found}, but this build requires {TicketSerializer.Version}.";
         }
-        if (GetValidationError() is { } missing) return TicketSerializer.Fail(missing);
-        return new TicketReadResult(
-            new Ticket
-            {
-                Id = Id!.Value,
-                Tenant = Tenant!,
-                Lane = (Lane)Lane!.Value,
-                Cell = Cell!.Value,
-                Transform = Transform!,
-                Source = Source!,
-                ContentHash = Sha256!,
-                SourceBytes = Bytes,
-                Pixels = Pixels,
-                Deadline = DateTimeOffset.FromUnixTimeMilliseconds(DeadlineMs),
-                Remaining = TimeSpan.FromMilliseconds(RemainingMs),
-                Attempt = Attempt,
-                Strikes = Strikes,
-                Hedge = Hedge,
-                Trace = Trace,
-                Newer = Newer,
-            },
-            "");
+        if (GetValidationError() is { } missing) return missing;
+        return new Ticket
+        {
+            Id = Id!.Value,
+            Tenant = Tenant!,
+            Lane = (Lane)Lane!.Value,
+            Cell = Cell!.Value,
+            Transform = Transform!,
+            Source = Source!,
+            ContentHash = Sha256!,
+            SourceBytes = Bytes,
+            Pixels = Pixels,
+            Deadline = DateTimeOffset.FromUnixTimeMilliseconds(DeadlineMs),
+            Remaining = TimeSpan.FromMilliseconds(RemainingMs),
+            Attempt = Attempt,
+            Strikes = Strikes,
+            Hedge = Hedge,
+            Trace = Trace,
+            Newer = Newer,
+        };
     }
 
     private string? GetValidationError()

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Tickets;
 
@@ -25,7 +26,7 @@ public static class TicketSerializer
     public static byte[] Write(Ticket ticket)
     {
         var form = TicketDto.From(ticket);
-        if (form.ToTicket() is { Ticket: null, Reason: var reason }) throw new ArgumentException(reason);
+        if (form.ToTicket().Error is { } reason) throw new ArgumentException(reason);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(form, TicketJson.Default.TicketDto);
         return bytes.Length <= BytesMax
             ? bytes
@@ -33,26 +34,17 @@ public static class TicketSerializer
     }
 
     /// <summary>Deserializes a ticket, or returns the reason why this build cannot process it. Never throws.</summary>
-    public static TicketReadResult Read(ReadOnlySpan<byte> text)
+    public static Result<Ticket, string> Read(ReadOnlySpan<byte> text)
     {
-        if (text.Length > BytesMax) return Fail($"The ticket is {text.Length} bytes long; the limit is {BytesMax}.");
+        if (text.Length > BytesMax) return $"The ticket is {text.Length} bytes long; the limit is {BytesMax}.";
         try
         {
             var form = JsonSerializer.Deserialize(text, TicketJson.Default.TicketDto);
-            return form is null ? Fail("The ticket must be a JSON object, not null.") : form.ToTicket();
+            return form is null ? "The ticket must be a JSON object, not null." : form.ToTicket();
         }
         catch (JsonException exception)
         {
-            return Fail($"The message is not a valid ticket: {exception.Message}");
+            return $"The message is not a valid ticket: {exception.Message}";
         }
     }
-
-    internal static TicketReadResult Fail(string reason) => new(null, reason);
 }
-
-/// <summary>
-/// The result of deserializing a ticket. An unreadable message is dead-lettered unchanged, never discarded.
-/// </summary>
-/// <param name="Ticket">The ticket, or null if the message is unreadable.</param>
-/// <param name="Reason">An error message for the operator. Empty on success.</param>
-public readonly record struct TicketReadResult(Ticket? Ticket, string Reason);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Usage;
 
@@ -26,48 +27,48 @@ public static class UsageSerializer
         JsonSerializer.SerializeToUtf8Bytes(new UsageEpochDto(Version, epoch), UsageJson.Default.UsageEpochDto);
 
     /// <summary>Parses a manifest without throwing exceptions.</summary>
-    /// <returns>The manifest, or null and an error message.</returns>
-    public static (UsageManifest? Value, string Reason) ReadManifest(ReadOnlySpan<byte> text)
+    public static Result<UsageManifest, string> ReadManifest(ReadOnlySpan<byte> text)
     {
-        var (form, reason) = Read(text, UsageJson.Default.UsageManifestDto, form => form.V);
-        if (form?.Manifest is not { } manifest) return (null, reason);
+        var form = Read(text, UsageJson.Default.UsageManifestDto, form => form.V);
+        if (!form.IsSuccess) return form.Error;
+        if (form.Value.Manifest is not { } manifest) return "The document is empty.";
         var isSound = IsValid(manifest.Recorder, manifest.Hash) && manifest.First >= 1
             && manifest.First <= manifest.Last && manifest.Records >= 1 && manifest.Bytes >= 1
             && manifest.EarliestAt <= manifest.LatestAt;
-        return isSound ? (manifest, "") : (null, "The usage segment manifest has an invalid range, count or hash.");
+        return isSound ? manifest : "The usage segment manifest has an invalid range, count or hash.";
     }
 
     /// <summary>Parses an epoch checkpoint without throwing exceptions.</summary>
-    /// <returns>The checkpoint, or null and an error message.</returns>
-    public static (UsageEpoch? Value, string Reason) ReadEpoch(ReadOnlySpan<byte> text)
+    public static Result<UsageEpoch, string> ReadEpoch(ReadOnlySpan<byte> text)
     {
-        var (form, reason) = Read(text, UsageJson.Default.UsageEpochDto, form => form.V);
-        if (form?.Epoch is not { } epoch) return (null, reason);
+        var form = Read(text, UsageJson.Default.UsageEpochDto, form => form.V);
+        if (!form.IsSuccess) return form.Error;
+        if (form.Value.Epoch is not { } epoch) return "The document is empty.";
         return string.IsNullOrEmpty(epoch.Recorder) || epoch.Delivered < 0
-            ? (null, "The usage checkpoint has no recorder name or has a negative sequence number.")
-            : (epoch, "");
+            ? "The usage checkpoint has no recorder name or has a negative sequence number."
+            : epoch;
     }
 
     private static bool IsValid(string? recorder, string? hash) =>
         !string.IsNullOrEmpty(recorder) && hash is { Length: 64 } && hash.All(char.IsAsciiHexDigitLower);
 
-    private static (T? Form, string Reason) Read<T>(
+    private static Result<T, string> Read<T>(
         ReadOnlySpan<byte> text, JsonTypeInfo<T> type, Func<T, int> version)
         where T : class
     {
-        if (text.Length > BytesMax) return (null, $"The document exceeds the size limit of {BytesMax} bytes.");
+        if (text.Length > BytesMax) return $"The document exceeds the size limit of {BytesMax} bytes.";
         try
         {
             var form = JsonSerializer.Deserialize(text, type);
-            if (form is null) return (null, "The document is null.");
+            if (form is null) return "The document is null.";
             return version(form) == Version
-                ? (form, "The document is empty.")
-                : (null, FormattableString.Invariant($"Format version {version(form)} is not supported; ")
-                    + FormattableString.Invariant($"expected version {Version}."));
+                ? form
+                : FormattableString.Invariant($"Format version {version(form)} is not supported; ")
+                    + FormattableString.Invariant($"expected version {Version}.");
         }
         catch (JsonException exception)
         {
-            return (null, $"The document could not be parsed: {exception.Message}");
+            return $"The document could not be parsed: {exception.Message}";
         }
     }
 }

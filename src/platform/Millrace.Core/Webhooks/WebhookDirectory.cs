@@ -52,7 +52,7 @@ public sealed class WebhookDirectory
     {
         if (Validate(settings, rules) is [var first, ..]) throw new ArgumentException(first, nameof(settings));
         return new(settings.Endpoints.Select(each => new WebhookEndpoint(
-            each.Tenant, each.Name, OutboundUrl.Check(each.Url, rules).Url!, ParseEvents(each.Types))));
+            each.Tenant, each.Name, OutboundUrl.Check(each.Url, rules).Value!, ParseEvents(each.Types))));
     }
 
     /// <summary>
@@ -62,11 +62,11 @@ public sealed class WebhookDirectory
     public static WebhookDirectory Create(string tenant, IReadOnlyList<TenantEndpoint> endpoints, OutboundRules rules)
     {
         var verdicts = endpoints.Select(each => (each, Verdict: OutboundUrl.Check(each.Url, rules))).ToList();
-        var directory = new WebhookDirectory(verdicts.Where(pair => pair.Verdict.Url is not null).Select(
-            pair => new WebhookEndpoint(tenant, pair.each.Name, pair.Verdict.Url!, ParseEvents(pair.each.Types))));
+        var directory = new WebhookDirectory(verdicts.Where(pair => pair.Verdict.IsSuccess).Select(
+            pair => new WebhookEndpoint(tenant, pair.each.Name, pair.Verdict.Value!, ParseEvents(pair.each.Types))));
         foreach (var (each, verdict) in verdicts)
         {
-            if (verdict.Refusal is { } refusal) directory._rejected[(tenant, each.Name)] = refusal.GetMessage();
+            if (!verdict.IsSuccess) directory._rejected[(tenant, each.Name)] = verdict.Error.Message;
         }
         return directory;
     }
@@ -82,8 +82,8 @@ public sealed class WebhookDirectory
             return new(null, null, $"The URL of the webhook endpoint '{webhook}' is not allowed. {why}");
         if (IsValidName(webhook)) return new(null, null, $"There is no webhook endpoint named '{webhook}'.");
         var verdict = OutboundUrl.Check(webhook, rules);
-        if (verdict.Url is not { } url)
-            return new(null, null, "The webhook URL is not allowed. " + verdict.Refusal!.Value.GetMessage());
+        if (!verdict.IsSuccess) return new(null, null, "The webhook URL is not allowed. " + verdict.Error.Message);
+        var url = verdict.Value;
         var above = _byTenant.GetValueOrDefault(tenant)?.Where(each => each.Covers(url))
             .MaxBy(each => each.Url.AbsolutePath.Length);
         return above is not null
@@ -98,8 +98,8 @@ public sealed class WebhookDirectory
         if (!IsValidName(endpoint.Name))
             yield return $"Name must be 1 to {NameLengthMax} characters from a-z, 0-9 and '-'.";
         var verdict = OutboundUrl.Check(endpoint.Url, rules);
-        if (verdict.Refusal is { } refusal) yield return "Url is not allowed. " + refusal.GetMessage();
-        else if (verdict.Url!.Fragment.Length > 0) yield return "Url must not contain a fragment.";
+        if (!verdict.IsSuccess) yield return "Url is not allowed. " + verdict.Error.Message;
+        else if (verdict.Value.Fragment.Length > 0) yield return "Url must not contain a fragment.";
         foreach (var type in endpoint.Types.Where(type => WebhookEvents.FromTypeName(type) is null))
         {
             var known = string.Join(", ", WebhookEvents.All.Select(each => each.ToTypeName()));

@@ -26,7 +26,7 @@ public static class StrikeReport
         var lines = report.TrimEnd(Separator);
         foreach (var line in lines.Split(Separator))
         {
-            if (PoisonEventSerializer.Read(lines[line]).Event is not PoisonEvent.Struck struck) return null;
+            if (PoisonEventSerializer.Read(lines[line]).Value is not PoisonEvent.Struck struck) return null;
             strikes.Add(struck.Strike);
         }
         return strikes;

@@ -8,6 +8,7 @@ using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Retries;
 using Millrace.Core.Status;
+using Millrace.Primitives;
 
 namespace Millrace.Identity.Feed;
 
@@ -111,21 +112,23 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
         IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken) =>
         await CallAsync<int>(
             new(OriginalsProtocol.BuildPurgeUrl(reader, purges[0]), OriginalsProtocol.WritePurges(purges.Skip(1))),
-            PurgeWait, text => new(OriginalsProtocol.ReadCount(text, purges.Count), ""), cancellationToken);
+            PurgeWait, text => OriginalsProtocol.ReadCount(text, purges.Count), cancellationToken);
 
     public async ValueTask<bool> IsErasedAsync(
         IdentityReader reader, string tenant, CancellationToken cancellationToken) => await GetAsync<bool>(
             OriginalsProtocol.BuildErasedUrl(reader, tenant), TimeSpan.Zero,
-            text => new(OriginalsProtocol.Read(text), ""), cancellationToken);
+            text => OriginalsProtocol.Read(text), cancellationToken);
 
     public void Dispose() => _http.Dispose();
 
     private Task<T> GetAsync<T>(
-        string path, TimeSpan wait, Func<byte[], IdentityParseResult<T>> read, CancellationToken cancellationToken) =>
+        string path, TimeSpan wait, Func<byte[], Result<T, string>> read, CancellationToken cancellationToken)
+        where T : notnull =>
         CallAsync(new(path), wait, read, cancellationToken);
 
     private async Task<T> CallAsync<T>(
-        FeedRequest call, TimeSpan wait, Func<byte[], IdentityParseResult<T>> read, CancellationToken cancellationToken)
+        FeedRequest call, TimeSpan wait, Func<byte[], Result<T, string>> read, CancellationToken cancellationToken)
+        where T : notnull
     {
         using var answer = await OpenAsync(call, wait, cancellationToken);
         var lines = new LineReader(await answer.Response.Content.ReadAsStreamAsync(cancellationToken));
@@ -213,9 +216,11 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
             ?? throw FailOver($"The response from the management service at {answer.Address} was truncated.");
     }
 
-    private T GetValueOrThrow<T>(IdentityParseResult<T> reading, Uri address) => reading.IsSuccess
-        ? reading.Value!
-        : throw FailOver($"The management service at {address} returned an invalid response. {reading.Reason}");
+    private T GetValueOrThrow<T>(Result<T, string> reading, Uri address)
+        where T : notnull =>
+        reading.IsSuccess
+            ? reading.Value
+            : throw FailOver($"The management service at {address} returned an invalid response. {reading.Error}");
 
     private async Task<T> TranslateErrorsAsync<T>(Uri address, InactivityTimeout silence, Func<Task<T>> call)
     {

@@ -96,7 +96,7 @@ internal sealed class IdentitySnapshotFile(string folder)
         {
             if (isWhole) return VerifyChecksum(table, heardAt, line, sum, lines);
             var page = IdentitySerializer.ReadPage(line);
-            if (page.Value is null) return new(null, default, "The file contains an invalid line. " + page.Reason);
+            if (!page.IsSuccess) return new(null, default, "The file contains an invalid line. " + page.Error);
             sum.AppendData(line);
             sum.AppendData("\n"u8);
             (heardAt, isWhole) = (page.Value.At, page.Value.IsLast);

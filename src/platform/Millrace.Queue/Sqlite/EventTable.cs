@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Millrace.Core.Poison;
+using Millrace.Primitives;
 using Millrace.Sqlite;
 
 namespace Millrace.Queue.Sqlite;
@@ -54,7 +55,7 @@ internal sealed class EventTable : IDisposable
         _prune.Run(before.ToUnixTimeMilliseconds(), eventsMax);
 
     /// <summary>Returns the deserialization result of every stored event, in insertion order.</summary>
-    public IReadOnlyList<PoisonEventReadResult> Load() =>
+    public IReadOnlyList<Result<PoisonEvent, string>> Load() =>
         _all.Query(reader => PoisonEventSerializer.Read(reader.GetFieldValue<byte[]>(0)));
 
     public void Dispose()

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Poison;
+using Millrace.Primitives;
 using Millrace.Sqlite;
 
 namespace Millrace.Queue.Sqlite;
@@ -133,10 +134,10 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         _table!.Prune(_time.GetUtcNow() - _rules.EventLifetime, KeptPerFingerprint * _rules.FingerprintsMax);
     }
 
-    private void Replay(PoisonEventReadResult reading)
+    private void Replay(Result<PoisonEvent, string> reading)
     {
-        if (reading.Event is { } happened) _state = _state.Apply(happened);
-        else LogUnread(reading.Reason);
+        if (reading.IsSuccess) _state = _state.Apply(reading.Value);
+        else LogUnread(reading.Error);
     }
 
     private void CloseFile()

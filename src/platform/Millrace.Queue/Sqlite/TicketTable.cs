@@ -76,12 +76,12 @@ internal sealed class TicketTable : IDisposable
         if (marked.Count == 0) return new(null, 0, "");
         var (body, deliveries) = marked[0];
         var reading = TicketSerializer.Read(body);
-        if (reading.Ticket is null)
+        if (!reading.IsSuccess)
         {
-            _park.Run(order, reading.Reason);
+            _park.Run(order, reading.Error);
             Delete(order);
         }
-        return new(reading.Ticket, deliveries, reading.Reason);
+        return new(reading.Value, deliveries, reading.Error ?? "");
     }
 
     public void Delete(long order) => _delete.Run(order);

@@ -125,8 +125,8 @@ internal sealed class Archiver(
     {
         var manifestKey = UsageKeys.Manifest(segment.Key);
         var text = await SmallObjects.ReadAsync(hot, manifestKey, UsageSerializer.BytesMax, cancellationToken);
-        var (manifest, reason) = text is null ? (null, "The manifest is missing.") : UsageSerializer.ReadManifest(text);
-        if (manifest is null) return $"'{manifestKey}': {reason}";
+        var parsed = text is null ? "The manifest is missing." : UsageSerializer.ReadManifest(text);
+        if (parsed.Value is not { } manifest) return $"'{manifestKey}': {parsed.Error}";
         var bytes = await SmallObjects.ReadAsync(hot, segment.Key, int.MaxValue, cancellationToken);
         if (bytes is null) return $"the segment '{segment.Key}' is missing, although its manifest exists";
         if (SmallObjects.Hash(bytes) != manifest.Hash)

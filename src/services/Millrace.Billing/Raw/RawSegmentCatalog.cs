@@ -90,8 +90,10 @@ internal sealed class RawSegmentCatalog(IObjectStore store, BillingOptions optio
         var key = UsageKeys.Manifest(segment.Key);
         var text = await SmallObjects.ReadAsync(store, key, UsageSerializer.BytesMax, cancellationToken);
         if (text is null) return new(segment, null, $"The manifest '{key}' was listed but no longer exists.");
-        var (manifest, reason) = UsageSerializer.ReadManifest(text);
-        return manifest is null ? new(segment, null, $"'{key}': {reason}") : Validate(segment, manifest);
+        var manifest = UsageSerializer.ReadManifest(text);
+        return manifest.IsSuccess
+            ? Validate(segment, manifest.Value)
+            : new(segment, null, $"'{key}': {manifest.Error}");
     }
 
     private static FoundSegment Validate(RawSegment segment, UsageManifest manifest)

@@ -81,7 +81,7 @@ internal sealed class EpochStatusReader(IObjectStore store, BillingOptions optio
     {
         if (await SmallObjects.ReadAsync(store, key, UsageSerializer.BytesMax, cancellationToken) is not { } text)
             return null;
-        var (checkpoint, reason) = UsageSerializer.ReadEpoch(text);
-        return checkpoint ?? throw new InvalidDataException($"'{key}': {reason}");
+        var checkpoint = UsageSerializer.ReadEpoch(text);
+        return checkpoint.Value ?? throw new InvalidDataException($"'{key}': {checkpoint.Error}");
     }
 }

@@ -15,7 +15,7 @@ internal sealed record ConversionContext(string RequestId, string TraceParent, s
     /// <summary>The requested transform. The output format and watermark are resolved after the body is read.</summary>
     public Transform Transform { get; init; } = Transform.None;
 
-    /// <inheritdoc cref="TransformParseResult.NamesPosition"/>
+    /// <inheritdoc cref="ParsedTransform.NamesPosition"/>
     public bool NamesPosition { get; init; }
 
     /// <summary>The requested metadata for an info request, or null for a conversion.</summary>

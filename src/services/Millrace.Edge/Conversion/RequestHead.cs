@@ -43,9 +43,10 @@ internal sealed class RequestHead(ImageLimits limits, CallerPresets presets)
             return (call, problem);
         }
         var parsing = PresetParser.Parse(query, GetPresets(request.HttpContext));
-        if (parsing.Transform is not { } transform)
-            return (call, WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Refusal!))));
-        call = call with { Transform = transform, NamesPosition = parsing.NamesPosition };
+        if (!parsing.IsSuccess)
+            return (call, WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Error))));
+        var (transform, namesPosition) = parsing.Value;
+        call = call with { Transform = transform, NamesPosition = namesPosition };
         return (call, CheckWatermark(transform, media));
     }
 
@@ -55,7 +56,7 @@ internal sealed class RequestHead(ImageLimits limits, CallerPresets presets)
     {
         if (Read(request, call, query: "").Problem is { } problem) return (call, problem);
         var reading = InfoUrlReader.ReadQuery(query);
-        if (reading.Refusal is not { } error) return (call with { Info = reading.Url }, null);
+        if (reading.Error is not { } error) return (call with { Info = reading.Value }, null);
         return (call, WithConnectionClose(new(ProblemKinds.BadParameter, error.ToString())
         {
             Parameter = error.Option,

@@ -55,7 +55,7 @@ internal sealed class ImageProcessor(
     }
 
     private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>
-        HeaderProbe.Read(source).Header is { } header ? ContentHeuristics.Complete(header, source) : null;
+        HeaderProbe.Read(source).Value is { } header ? ContentHeuristics.Complete(header, source) : null;
 
     private static int CountFrames(ImageRequest request, ImageHeader? header) =>
         header is null || request.Info is not null

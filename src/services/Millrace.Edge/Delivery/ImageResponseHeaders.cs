@@ -82,7 +82,7 @@ internal static class ImageResponseHeaders
         if (!options.DebugHeaders) return;
         headers["X-Origin-Content-Length"] = result.Representation.SourceBytes.ToString(CultureInfo.InvariantCulture);
         SetDimensions("X-Origin-", result.Representation.Source);
-        SetDimensions("X-Result-", HeaderProbe.Read(result.Body.Bytes.Span).Header);
+        SetDimensions("X-Result-", HeaderProbe.Read(result.Body.Bytes.Span).Value);
 
         void SetDimensions(string prefix, ImageHeader? image)
         {

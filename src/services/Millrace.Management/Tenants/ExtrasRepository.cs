@@ -118,9 +118,9 @@ public sealed class ExtrasRepository
     // The canonical form omits the default gravity, but naming that gravity overrides the focal point of an original.
     private static string CanonicalizePreset(string preset)
     {
-        var parsed = TransformParser.Parse(preset);
-        var text = TransformSerializer.Write(parsed.Transform!);
-        if (!parsed.NamesPosition || TransformParser.Parse(text).NamesPosition) return text;
+        var parsed = TransformParser.Parse(preset).Value!;
+        var text = TransformSerializer.Write(parsed.Transform);
+        if (!parsed.NamesPosition || TransformParser.Parse(text).Value is { NamesPosition: true }) return text;
         return $"{text}&gravity=center".TrimStart('&');
     }
 
@@ -200,7 +200,7 @@ public sealed class ExtrasRepository
         {
             if (!IdentityNames.IsValid(name)) return "A preset name must be 1 to 64 characters from a-z, 0-9 and '-'.";
             var parsing = TransformParser.Parse(transform);
-            if (parsing.Transform is null) return $"The preset '{name}' is invalid: {parsing.Refusal}";
+            if (!parsing.IsSuccess) return $"The preset '{name}' is invalid: {parsing.Error}";
         }
         return null;
     }
@@ -218,8 +218,8 @@ public sealed class ExtrasRepository
         if (OriginalPath.FromSource(fallback) is not null) return null;
         if (SourceDirectories.Find(extras.Originals, fallback) is not null) return null;
         var verdict = OutboundUrl.Check(fallback, SyntaxOnlyRules);
-        if (verdict.Refusal is { } refusal) return $"The fallback image URL is invalid. {refusal.GetMessage()}";
-        return extras.Sources.Any(source => source.Matches(verdict.Url!))
+        if (!verdict.IsSuccess) return $"The fallback image URL is invalid. {verdict.Error.Message}";
+        return extras.Sources.Any(source => source.Matches(verdict.Value))
             ? null
             : "The fallback image URL must match one of the tenant's allowed sources.";
     }
@@ -250,8 +250,8 @@ public sealed class ExtrasRepository
             return "A webhook endpoint name must be 1 to 64 characters from a-z, 0-9 and '-'.";
         var name = $"The webhook endpoint '{endpoint.Name}'";
         var verdict = OutboundUrl.Check(endpoint.Url, SyntaxOnlyRules);
-        if (verdict.Refusal is { } refusal) return $"{name} has an invalid URL. {refusal.GetMessage()}";
-        if (verdict.Url!.Fragment.Length > 0) return $"{name} must have a URL without a fragment.";
+        if (!verdict.IsSuccess) return $"{name} has an invalid URL. {verdict.Error.Message}";
+        if (verdict.Value.Fragment.Length > 0) return $"{name} must have a URL without a fragment.";
         var known = string.Join(", ", WebhookEvents.All.Select(each => each.ToTypeName()));
         if (endpoint.Types.Any(type => WebhookEvents.FromTypeName(type) is null))
             return $"{name} has an unknown event type. Valid types: {known}.";

@@ -38,14 +38,14 @@ public sealed partial class Comparison
 
     // The canonical transform omits gravity=center, which overrides an original's focal point.
     private static string GetKey(TransformQuery query) =>
-        query.Parse() is { Transform: { } transform } parsed ? $"{transform} {parsed.NamesPosition}" : "invalid";
+        query.Parse().Value is { } parsed ? $"{parsed.Transform} {parsed.NamesPosition}" : "invalid";
 
     private ScriptResponse<BrowserImage>? Find(TransformQuery query) => _outcomes.GetValueOrDefault(GetKey(query));
 
     private async Task StartAsync(bool pauses)
     {
         var run = ++_run;
-        (_converted, _isRunning) = (Query, Query.Parse().Refusal is null);
+        (_converted, _isRunning) = (Query, Query.Parse().IsSuccess);
         if (!_isRunning) return;
         if (pauses) await Task.Delay(TypingPause, Time, Closing);
         if (run == _run) await LoadAsync(Query, run);

@@ -40,7 +40,7 @@ public sealed partial class FrameEditor
     // The chosen ratio is that of the result, but the crop applies before the rotation.
     private double? CropRatio => Turn(ParseRatio(_ratio));
 
-    private string FrameRatio => Query.HasFrame && Query.Parse().Transform is { } frame
+    private string FrameRatio => Query.HasFrame && Query.Parse().Value?.Transform is { } frame
         ? Ratios.FirstOrDefault(each => (frame.Width / ParseRatio(each)) - frame.Height is > -1 and < 1, "")
         : "";
 
@@ -49,7 +49,7 @@ public sealed partial class FrameEditor
         // The focus point refers to the cropped and rotated image.
         var query = Query.Keep(["page", "video-second", .. IsFocus ? ["crop", "rotate", "flip"] : (string[])[]])
             .With("width", "1400").With("height", "1400").With("format", "webp").With("frames", "1");
-        if (query == _previewed || query.Parse().Refusal is not null) return;
+        if (query == _previewed || query.Parse().Error is not null) return;
         _previewed = query;
         await LoadAsync(query);
     }
@@ -91,8 +91,8 @@ public sealed partial class FrameEditor
     // Returns the transform that the server applies, or null if the query is invalid.
     private Transform? Resolve(TransformQuery query)
     {
-        var parsed = query.Parse();
-        if (parsed is not { Transform: { } transform, NamesPosition: false }) return parsed.Transform;
+        var parsed = query.Parse().Value;
+        if (parsed is not { Transform: var transform, NamesPosition: false }) return parsed?.Transform;
         if (Photo.Original is not { FocalPoint: { } point } original) return transform;
         var upright = new ImageHeader(ImageFormat.Png, original.Width, original.Height);
         return FocalPoint.FromFractions(point.X, point.Y).ApplyTo(transform, upright);
@@ -141,7 +141,7 @@ public sealed partial class FrameEditor
         return QueryChanged.InvokeAsync(query.Choose(Name, string.Join(',', left, top, across, down)));
     }
 
-    private double? Turn(double? ratio) => Query.Parse().Transform?.Rotate is 90 or 270 ? 1 / ratio : ratio;
+    private double? Turn(double? ratio) => Query.Parse().Value?.Transform.Rotate is 90 or 270 ? 1 / ratio : ratio;
 
     private static (int Start, int Length) ToPixels(double start, double length, int side)
     {

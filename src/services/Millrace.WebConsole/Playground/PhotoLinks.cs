@@ -19,7 +19,7 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
     /// </param>
     /// <exception cref="ApiException">A URL could not be signed.</exception>
     public static async Task<PhotoLinks> CreateAsync(
-        ConsoleSession session, Photo photo, TransformParseResult parsed, string? version, CancellationToken token)
+        ConsoleSession session, Photo photo, ParsedTransform parsed, string? version, CancellationToken token)
     {
         if (version is null) return await BuildAsync(session, photo, parsed, [], token);
         try
@@ -33,9 +33,9 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
     }
 
     private static async Task<PhotoLinks> BuildAsync(
-        ConsoleSession session, Photo photo, TransformParseResult parsed, string[] extra, CancellationToken token)
+        ConsoleSession session, Photo photo, ParsedTransform parsed, string[] extra, CancellationToken token)
     {
-        var transform = parsed.Transform!;
+        var transform = parsed.Transform;
         var url = await SignAsync(transform);
         var (width, height) = (Math.Max(1, photo.Image.Width), Math.Max(1, photo.Image.Height));
         var variants = await Task.WhenAll(SrcSet.GetVariants(transform, width, height).Select(

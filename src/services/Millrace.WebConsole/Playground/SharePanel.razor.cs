@@ -55,7 +55,7 @@ public sealed partial class SharePanel
 
     private async Task<PhotoLinks> LoadAsync(CancellationToken token)
     {
-        var (photo, parsed) = (Photo with { Source = _source! }, Query.Parse());
+        var (photo, parsed) = (Photo with { Source = _source! }, Query.Parse().Value!);
         var original = OriginalPath.FromSource(photo.Source) is { } path
             ? await new Library(Session.Edge, Time, token).FindAsync(path)
             : null;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Imaging.Transforms;
+using Millrace.Primitives;
 
 namespace Millrace.WebConsole.Playground;
 
@@ -9,9 +10,9 @@ public sealed record TransformQuery(string Text)
     private const int DefaultSide = 800;
 
     /// <summary>Whether the image is cropped to a width and a height, so that a focus point has an effect.</summary>
-    public bool HasFrame => Parse().Transform?.Fit is Fit.Cover or Fit.CoverDown;
+    public bool HasFrame => Parse().Value?.Transform.Fit is Fit.Cover or Fit.CoverDown;
 
-    public TransformParseResult Parse() => TransformParser.Parse(Text);
+    public Result<ParsedTransform, TransformError> Parse() => TransformParser.Parse(Text);
 
     /// <summary>Returns the decoded value of a parameter, or an empty string if the parameter is not set.</summary>
     public string Get(string name) => Split().Find(pair => IsNamed(pair, name)) is { } found
@@ -39,10 +40,10 @@ public sealed record TransformQuery(string Text)
     public TransformQuery Choose(string name, string? value)
     {
         var query = With(name, value);
-        if (Parse().Refusal is not null) return query;
-        if (name is "fit" or "gravity" or "extend-ratio" && query.Parse().Refusal?.Parameter == name)
+        if (Parse().Error is not null) return query;
+        if (name is "fit" or "gravity" or "extend-ratio" && query.Parse().Error?.Parameter == name)
             query = (name == "gravity" ? WithFrame() : WithBothSides(null)).With(name, value);
-        while (query.Parse().Refusal is { Parameter: var other } && other != name && query.Get(other).Length > 0)
+        while (query.Parse().Error is { Parameter: var other } && other != name && query.Get(other).Length > 0)
             query = query.With(other, null);
         return query;
     }

@@ -51,7 +51,7 @@ internal sealed class JobConversion(
     {
         var transforms = job.Record.Transforms;
         var made = new TransformOutcome?[transforms.Count];
-        Transform?[] left = [.. transforms.Select(each => TransformParser.Parse(each.Transform).Transform)];
+        Transform?[] left = [.. transforms.Select(each => TransformParser.Parse(each.Transform).Value?.Transform)];
         for (var number = 0; number < made.Length; number++)
         {
             if (made[number] is not null) continue;

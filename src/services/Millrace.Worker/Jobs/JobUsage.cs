@@ -48,7 +48,7 @@ internal static class JobUsage
         return
         [
             .. job.Transforms.Where(each => made.Count == 0 || made.Contains(each.Name))
-                .Select(each => TransformParser.Parse(each.Transform).Transform)
+                .Select(each => TransformParser.Parse(each.Transform).Value?.Transform)
                 .OfType<Transform>()
                 .Where(transform => !transform.Format.IsAuto),
         ];

@@ -42,7 +42,7 @@ internal static class RequestSize
         && GetTransforms(request).Any(each => GetResultPixels(source, each) > LaneSelector.BriefPixelsMax
             || (each is not { Trim: null, Crop: null } && GetMaxPixels(source, each) > RandomAccessPixelsMax));
 
-    private static ImageHeader? ProbeHeader(ConversionRequest request) => HeaderProbe.Read(request.Source.Span).Header;
+    private static ImageHeader? ProbeHeader(ConversionRequest request) => HeaderProbe.Read(request.Source.Span).Value;
 
     private static IEnumerable<Transform> GetTransforms(ConversionRequest request) =>
         request.Further.Prepend(request.Workload);

@@ -20,18 +20,18 @@ internal static class BmpHeader
         && size is OldHeader or (>= 16 and <= LongestHeader);
 
     /// <summary>Reads the dimensions. Those of an embedded JPEG or PNG file take precedence.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         if (GetEmbeddedFile(bytes) is { IsEmpty: false } file)
         {
             var outcome = file[0] == byte.MaxValue ? JpegHeader.Read(file) : PngHeader.Read(file);
-            return outcome.Header is { } inner
-                ? ProbeOutcome.Create(ImageFormat.Bmp, inner.Width, inner.Height, scans: inner.Scans)
+            return outcome.Value is { } inner
+                ? ImageHeader.Create(ImageFormat.Bmp, inner.Width, inner.Height, scans: inner.Scans)
                 : outcome;
         }
         return TryReadDimensions(new ByteReader(bytes, littleEndian: true), FileHeader, out var width, out var height)
-            ? ProbeOutcome.Create(ImageFormat.Bmp, width, height)
-            : ProbeOutcome.Truncated(ImageFormat.Bmp);
+            ? ImageHeader.Create(ImageFormat.Bmp, width, height)
+            : ProbeError.Truncated(ImageFormat.Bmp);
     }
 
     /// <summary>Returns the JPEG or PNG file that a BMP contains in place of pixels, or an empty span.</summary>

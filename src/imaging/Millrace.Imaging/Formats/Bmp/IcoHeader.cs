@@ -16,7 +16,7 @@ internal static class IcoHeader
     public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes is [0, 0, 1 or 2, 0, var few, var many, ..] && (few | many) != 0;
 
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: true);
         reader.TryUInt16(4, out var count);
@@ -28,15 +28,15 @@ internal static class IcoHeader
             if (sides.Width * sides.Height > largest.Width * largest.Height) largest = sides;
         }
         return largest == default
-            ? ProbeOutcome.Truncated(ImageFormat.Ico)
-            : ProbeOutcome.Create(ImageFormat.Ico, largest.Width, largest.Height);
+            ? ProbeError.Truncated(ImageFormat.Ico)
+            : ImageHeader.Create(ImageFormat.Ico, largest.Width, largest.Height);
     }
 
     // The stored height of a bitmap includes its mask, so it is twice the image height.
     private static (long Width, long Height) ReadDimensions(ReadOnlySpan<byte> bytes, ByteReader reader, uint at)
     {
         if (at >= bytes.Length) return default;
-        if (PngHeader.Read(bytes[(int)at..]).Header is { } png && reader.MatchesAt(at + 1L, "PNG"u8))
+        if (PngHeader.Read(bytes[(int)at..]).Value is { } png && reader.MatchesAt(at + 1L, "PNG"u8))
             return (png.Width, png.Height);
         return BmpHeader.TryReadDimensions(reader, at, out var width, out var height) && width > 0
             ? (width, height / 2)

@@ -15,17 +15,17 @@ internal static class GifHeader
     internal const byte Extension = 0x21;
 
     /// <summary>Reads all blocks. The image is reported as progressive if its first frame is interlaced.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: true);
-        if (reader.Length < ScreenEnd) return ProbeOutcome.Truncated(ImageFormat.Gif);
+        if (reader.Length < ScreenEnd) return ProbeError.Truncated(ImageFormat.Gif);
         reader.TryUInt16(6, out var screenWidth);
         reader.TryUInt16(8, out var screenHeight);
         var frames = new Frames { Right = screenWidth, Bottom = screenHeight };
         ReadBlocks(reader, ScreenEnd + PaletteSize(reader, ScreenFlags), ref frames);
         return frames.Count == 0
-            ? ProbeOutcome.Damaged("The GIF file contains no frames.")
-            : ProbeOutcome.Create(ImageFormat.Gif, frames.Right, frames.Bottom, frames.Count, frames.FirstInterlaced);
+            ? ProbeError.Damaged("The GIF file contains no frames.")
+            : ImageHeader.Create(ImageFormat.Gif, frames.Right, frames.Bottom, frames.Count, frames.FirstInterlaced);
     }
 
     /// <summary>

@@ -36,21 +36,21 @@ internal static class AvifHeader
 
     /// <summary>Reads the dimensions of the primary item.</summary>
     /// <param name="format">AVIF, or another format that uses the same container.</param>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes, ImageFormat format = ImageFormat.Avif)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes, ImageFormat format = ImageFormat.Avif)
     {
         if (!TryFind(bytes, "meta"u8, out var meta) || meta.Length < 4)
         {
             return TryFind(bytes, "moov"u8, out _)
-                ? ProbeOutcome.Unsupported($"An image sequence ({format.Title()}) without a still image")
-                : ProbeOutcome.Truncated(format);
+                ? ProbeError.Unsupported($"An image sequence ({format.Title()}) without a still image")
+                : ProbeError.Truncated(format);
         }
         var items = meta[4..];
         if (!TryFind(items, "iprp"u8, out var properties) || !TryFind(properties, "ipco"u8, out var all))
-            return ProbeOutcome.Truncated(format);
+            return ProbeError.Truncated(format);
         var sides = ReadDimensions(all, FindPrimaryAssociations(bytes));
         return sides is { Width: 0, Height: 0 }
-            ? ProbeOutcome.Damaged($"The {format.Title()} header does not specify a width and height.")
-            : ProbeOutcome.Create(
+            ? ProbeError.Damaged($"The {format.Title()} header does not specify a width and height.")
+            : ImageHeader.Create(
                 format, sides.Width, sides.Height, format == ImageFormat.Avif ? AvifTrack.CountFrames(bytes) : 1);
     }
 

@@ -19,12 +19,12 @@ internal static class HeicHeader
         AvifHeader.HasBrand(bytes, "heicheixheimheishevchevxhevmhevsmif1msf1"u8);
 
     /// <summary>Reads the dimensions of the primary item.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var outcome = AvifHeader.Read(bytes, ImageFormat.Heic);
-        return outcome.Header is { } header
+        return outcome.Value is { } header
             && GetMaxEncodedPixels(bytes) > Math.Max(header.PixelsPerFrame * 2, TilePixelsMax)
-            ? ProbeOutcome.Damaged("The HEIC header declares fewer pixels than the encoded image contains.")
+            ? ProbeError.Damaged("The HEIC header declares fewer pixels than the encoded image contains.")
             : outcome;
     }
 

@@ -27,7 +27,7 @@ public sealed record HeifGeometry
     /// </returns>
     public static (HeifGeometry Geometry, byte[] Bytes)? Extract(byte[] bytes)
     {
-        if (AvifHeader.Read(bytes).Header is not { } header) return null;
+        if (AvifHeader.Read(bytes).Value is not { } header) return null;
         var all = ListTransformations(bytes);
         var own = all.Where(one => one.Order >= 0).OrderBy(one => one.Order).ToList();
         if (own.Zip(own.Skip(1)).Any(pair => pair.First.Kind >= pair.Second.Kind)) return null;

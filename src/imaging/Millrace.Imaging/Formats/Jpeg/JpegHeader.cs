@@ -15,18 +15,18 @@ internal static class JpegHeader
     private const int ExtendedPrecisionBits = 12;
 
     /// <summary>Reads up to the frame header, then counts the scans up to <see cref="ImageHeader.ScansCap"/>.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
         var position = 2;
         while (NextMarker(bytes, ref position) is { } marker)
         {
             if (marker is StartOfScan or EndOfImage)
-                return ProbeOutcome.Damaged("The JPEG file has no frame header before its first scan.");
+                return ProbeError.Damaged("The JPEG file has no frame header before its first scan.");
             if (IsFrameHeader(marker)) return ReadFrameHeader(reader, marker, position);
             if (!IsStandaloneMarker(marker)) position = SkipSegment(reader, position);
         }
-        return ProbeOutcome.Truncated(ImageFormat.Jpeg);
+        return ProbeError.Truncated(ImageFormat.Jpeg);
     }
 
     /// <summary>Returns whether the sample precision is 12 bits.</summary>
@@ -43,19 +43,19 @@ internal static class JpegHeader
         return false;
     }
 
-    private static ProbeOutcome ReadFrameHeader(ByteReader reader, byte marker, int position)
+    private static Result<ImageHeader, ProbeError> ReadFrameHeader(ByteReader reader, byte marker, int position)
     {
-        if (!IsDecodable(marker)) return ProbeOutcome.Unsupported("Hierarchical or arithmetic-coded lossless JPEG");
+        if (!IsDecodable(marker)) return ProbeError.Unsupported("Hierarchical or arithmetic-coded lossless JPEG");
         if (!reader.TryUInt16(position + 3, out var height) || !reader.TryUInt16(position + 5, out var width))
-            return ProbeOutcome.Truncated(ImageFormat.Jpeg);
+            return ProbeError.Truncated(ImageFormat.Jpeg);
         if (reader.TryByte(position + 2, out var bits) && !IsSupportedPrecision(bits, marker))
-            return ProbeOutcome.UnsupportedVariant($"JPEG with {bits} bits per channel", "save the image as 8-bit");
+            return ProbeError.UnsupportedVariant($"JPEG with {bits} bits per channel", "save the image as 8-bit");
         var scans = CountScans(reader, SkipSegment(reader, position));
-        if (scans == 0) return ProbeOutcome.Damaged("The JPEG file ends before its first scan.");
-        var outcome = ProbeOutcome.Create(
+        if (scans == 0) return ProbeError.Damaged("The JPEG file ends before its first scan.");
+        var outcome = ImageHeader.Create(
             ImageFormat.Jpeg, width, height, 1, marker is ProgressiveFrame or 0xCA, scans);
-        return marker == LosslessFrame && outcome.Header is { } header
-            ? outcome with { Header = header with { Lossless = true } }
+        return marker == LosslessFrame && outcome.Value is { } header
+            ? header with { Lossless = true }
             : outcome;
     }
 

@@ -19,18 +19,18 @@ internal static class JxlHeader
     public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes is [0xFF, 0x0A, ..] || bytes.StartsWith((ReadOnlySpan<byte>)[0, 0, 0, 12, .. "JXL "u8]);
 
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var codestream = FindCodestream(bytes);
-        if (codestream.Length < 2) return ProbeOutcome.Truncated(ImageFormat.Jxl);
+        if (codestream.Length < 2) return ProbeError.Truncated(ImageFormat.Jxl);
         var bits = new LowBitReader(codestream[2..]);
         var isSmall = bits.ReadBits(1) == 1;
         var height = ReadDimension(ref bits, isSmall);
         var (across, down) = Ratios[bits.ReadBits(3)];
         var width = across == 0 ? ReadDimension(ref bits, isSmall) : height * across / down;
         return bits.IsPastEnd
-            ? ProbeOutcome.Truncated(ImageFormat.Jxl)
-            : ProbeOutcome.Create(ImageFormat.Jxl, width, height);
+            ? ProbeError.Truncated(ImageFormat.Jxl)
+            : ImageHeader.Create(ImageFormat.Jxl, width, height);
     }
 
     /// <summary>

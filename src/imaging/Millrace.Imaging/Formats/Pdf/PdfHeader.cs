@@ -30,10 +30,10 @@ internal static class PdfHeader
             || (start > 0 && !UnsupportedFormats.HasSignature(bytes) && StartsDocument(bytes[start..]));
     }
 
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var (width, height) = FindMediaBox(bytes) ?? (LetterWidth, LetterHeight);
-        return ProbeOutcome.Create(ImageFormat.Pdf, width, height);
+        return ImageHeader.Create(ImageFormat.Pdf, width, height);
     }
 
     // Distinguishes a PDF from a text that mentions the signature: a version number and an object must follow.

@@ -10,11 +10,11 @@ internal static class AnimatedPngHeader
     private const int ChunksCap = 1024;
 
     /// <summary>Reads the dimensions, interlace method and frame count.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var outcome = PngHeader.Read(bytes);
-        return outcome.Header is { } header && ReadFrameCount(bytes) is > 1 and var frames
-            ? outcome with { Header = header with { Frames = frames } }
+        return outcome.Value is { } header && ReadFrameCount(bytes) is > 1 and var frames
+            ? header with { Frames = frames }
             : outcome;
     }
 

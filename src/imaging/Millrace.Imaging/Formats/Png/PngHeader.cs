@@ -14,18 +14,18 @@ internal static class PngHeader
     private const double Scale = 100_000;
 
     /// <summary>Reads the dimensions and the interlace method.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
-        if (reader.Length < HeaderEnd) return ProbeOutcome.Truncated(ImageFormat.Png);
+        if (reader.Length < HeaderEnd) return ProbeError.Truncated(ImageFormat.Png);
         if (!reader.MatchesAt(8, [0, 0, 0, 13, (byte)'I', (byte)'H', (byte)'D', (byte)'R']))
-            return ProbeOutcome.Damaged("The PNG file does not begin with an IHDR chunk.");
+            return ProbeError.Damaged("The PNG file does not begin with an IHDR chunk.");
         reader.TryUInt32(16, out var width);
         reader.TryUInt32(20, out var height);
         reader.TryByte(28, out var interlace);
         return interlace > 1
-            ? ProbeOutcome.Damaged("The PNG header specifies an invalid interlace method.")
-            : ProbeOutcome.Create(ImageFormat.Png, width, height, progressive: interlace == 1);
+            ? ProbeError.Damaged("The PNG header specifies an invalid interlace method.")
+            : ImageHeader.Create(ImageFormat.Png, width, height, progressive: interlace == 1);
     }
 
     /// <summary>

@@ -28,9 +28,9 @@ public static class HeaderProbe
     /// <param name="bytes">
     /// The encoded image. If it is incomplete, only the frames and scans present are counted.
     /// </param>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes) => DetectFormat(bytes) switch
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes) => DetectFormat(bytes) switch
     {
-        _ when bytes.IsEmpty => new(null, ProbeFailure.Empty, "The image is empty."),
+        _ when bytes.IsEmpty => new ProbeError(ProbeFailure.Empty, "The image is empty."),
         ImageFormat.Jpeg => JpegHeader.Read(bytes),
         ImageFormat.Png => AnimatedPngHeader.Read(bytes),
         ImageFormat.Webp => WebpHeader.Read(bytes),
@@ -47,7 +47,7 @@ public static class HeaderProbe
         ImageFormat.Pdf => PdfHeader.Read(bytes),
         { } video => VideoProbe.Read(bytes, video),
         _ when CameraRaw.HasSignature(bytes) => CameraRaw.Rejection,
-        _ => ProbeOutcome.Unsupported(UnsupportedFormats.Describe(bytes)),
+        _ => ProbeError.Unsupported(UnsupportedFormats.Describe(bytes)),
     };
 
     /// <summary>

@@ -7,11 +7,11 @@ internal static class PsdHeader
     public static bool Matches(ReadOnlySpan<byte> bytes) =>
         bytes.StartsWith("8BPS\0"u8) && bytes is [_, _, _, _, _, 1 or 2, ..];
 
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes);
         return reader.TryUInt32(14, out var height) && reader.TryUInt32(18, out var width) && reader.Length >= 26
-            ? ProbeOutcome.Create(ImageFormat.Psd, width, height)
-            : ProbeOutcome.Truncated(ImageFormat.Psd);
+            ? ImageHeader.Create(ImageFormat.Psd, width, height)
+            : ProbeError.Truncated(ImageFormat.Psd);
     }
 }

@@ -18,10 +18,10 @@ internal static class SvgHeader
     /// <summary>Returns whether the root element is <c>svg</c>.</summary>
     public static bool Matches(ReadOnlySpan<byte> bytes) => FindRootAttributes(bytes) is not null;
 
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var size = ReadSize(bytes);
-        return ProbeOutcome.Create(ImageFormat.Svg, size.PixelWidth, size.PixelHeight);
+        return ImageHeader.Create(ImageFormat.Svg, size.PixelWidth, size.PixelHeight);
     }
 
     public static SvgSize ReadSize(ReadOnlySpan<byte> bytes)

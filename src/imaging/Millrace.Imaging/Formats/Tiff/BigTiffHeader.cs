@@ -18,15 +18,15 @@ internal static class BigTiffHeader
         bytes.StartsWith("II+\0"u8) || bytes.StartsWith("MM\0+"u8);
 
     /// <summary>Reads the dimensions from the first directory and counts the remaining directories.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
         if (!reader.TryUInt64(8, out var first) || ReadNextOffset(reader, first) is not { } next)
-            return ProbeOutcome.Truncated(ImageFormat.Tiff);
+            return ProbeError.Truncated(ImageFormat.Tiff);
         if (ReadDimension(reader, first, WidthTag) is not { } width
             || ReadDimension(reader, first, HeightTag) is not { } height)
         {
-            return ProbeOutcome.Damaged("The first page of the TIFF file does not specify a width or height.");
+            return ProbeError.Damaged("The first page of the TIFF file does not specify a width or height.");
         }
 
         // Stop at a backward offset, which could form a loop. No real file is known to use one.
@@ -36,7 +36,7 @@ internal static class BigTiffHeader
             if (ReadNextOffset(reader, next) is not { } following) break;
             (last, next) = (next, following);
         }
-        return ProbeOutcome.Create(ImageFormat.Tiff, (long)width, (long)height, pages);
+        return ImageHeader.Create(ImageFormat.Tiff, (long)width, (long)height, pages);
     }
 
     private static ulong? ReadDimension(ByteReader reader, ulong directory, ushort wanted)

@@ -33,7 +33,7 @@ internal static class CameraRaw
     ];
 
     /// <summary>The rejection of a raw file.</summary>
-    public static ProbeOutcome Rejection { get; } = ProbeOutcome.UnsupportedVariant(
+    public static ProbeError Rejection { get; } = ProbeError.UnsupportedVariant(
         "A camera raw file (such as DNG, CR2, CR3, NEF or ARW)", "export the photo as JPEG or TIFF");
 
     /// <summary>Returns whether the data starts with the signature of a raw format that is not a valid TIFF.</summary>

@@ -11,20 +11,20 @@ internal static class TiffHeader
     private const ushort HeightTag = 257;
 
     /// <summary>Reads the first directory and counts the remaining directories.</summary>
-    public static ProbeOutcome Read(ReadOnlySpan<byte> bytes)
+    public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
         var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
         if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var entries))
-            return ProbeOutcome.Truncated(ImageFormat.Tiff);
-        if (first + 2L + (entries * TiffEntry.Bytes) > reader.Length) return ProbeOutcome.Truncated(ImageFormat.Tiff);
+            return ProbeError.Truncated(ImageFormat.Tiff);
+        if (first + 2L + (entries * TiffEntry.Bytes) > reader.Length) return ProbeError.Truncated(ImageFormat.Tiff);
         if (CameraRaw.IsRawTiff(reader, first)) return CameraRaw.Rejection;
         if (TiffEntry.Find(reader, first, WidthTag) is not { } width) return MissingDimension("width");
         if (TiffEntry.Find(reader, first, HeightTag) is not { } height) return MissingDimension("height");
         if (DescribeUnsupported(TiffLayout.Read(bytes)) is { } kind)
-            return ProbeOutcome.UnsupportedVariant(kind, "save the image as RGB with LZW, Deflate or no compression");
+            return ProbeError.UnsupportedVariant(kind, "save the image as RGB with LZW, Deflate or no compression");
         return CountPages(reader, first) is { } pages
-            ? ProbeOutcome.Create(ImageFormat.Tiff, width.Read(reader), height.Read(reader), pages)
-            : ProbeOutcome.Damaged("The page directories of the TIFF file form a loop.");
+            ? ImageHeader.Create(ImageFormat.Tiff, width.Read(reader), height.Read(reader), pages)
+            : ProbeError.Damaged("The page directories of the TIFF file form a loop.");
     }
 
     /// <summary>
@@ -43,8 +43,8 @@ internal static class TiffHeader
         _ => null,
     };
 
-    private static ProbeOutcome MissingDimension(string side) =>
-        ProbeOutcome.Damaged($"The first page of the TIFF file does not specify a {side}.");
+    private static ProbeError MissingDimension(string side) =>
+        ProbeError.Damaged($"The first page of the TIFF file does not specify a {side}.");
 
     /// <summary>Returns the offset of the first entry with the given tag in a directory.</summary>
     public static long? FindEntry(ByteReader reader, long directory, ushort wanted)

@@ -45,14 +45,14 @@ public static class VideoProbe
     }
 
     /// <summary>Returns the size of the frames as they are displayed.</summary>
-    internal static ProbeOutcome Read(ReadOnlySpan<byte> bytes, ImageFormat format)
+    internal static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes, ImageFormat format)
     {
         if (ReadTrack(bytes) is not { } track)
-            return ProbeOutcome.Damaged($"The {format.Title()} file has no video track, or its index is incomplete.");
+            return ProbeError.Damaged($"The {format.Title()} file has no video track, or its index is incomplete.");
         var (width, height) = track.GetSquareSize();
         return track.Geometry.QuarterTurns % 2 == 1
-            ? ProbeOutcome.Create(format, height, width)
-            : ProbeOutcome.Create(format, width, height);
+            ? ImageHeader.Create(format, height, width)
+            : ImageHeader.Create(format, width, height);
     }
 
     /// <summary>Reads every range of the file that a decoder needs for a still.</summary>

@@ -17,21 +17,14 @@ internal sealed partial class TicketReader(
     public async Task<Ticket?> ReadAsync(int cell, Lane lane, LaneSubscription subscription, LaneDelivery delivery)
     {
         var reading = TicketSerializer.Read(delivery.Body.Span);
-        var reason = reading.Reason;
-        if (reading.Ticket is { } ticket)
+        var reason = reading.IsSuccess ? GetRejectionReason(reading.Value, cell, lane, delivery) : reading.Error;
+        if (reason is null)
         {
-            if (GetRejectionReason(ticket, cell, lane, delivery) is { } objection)
-            {
-                reason = objection;
-            }
-            else
-            {
-                trace.Leased(ticket, delivery.Deliveries);
-                return ticket;
-            }
+            trace.Leased(reading.Value!, delivery.Deliveries);
+            return reading.Value;
         }
         var isMoved = await DeadLetterAsync(cell, lane, reason, subscription, delivery);
-        if (isMoved && lane.IsDurable() && reading.Ticket is { } dead) await MarkAsync(dead);
+        if (isMoved && lane.IsDurable() && reading.Value is { } dead) await MarkAsync(dead);
         return null;
     }
 

@@ -157,8 +157,8 @@ internal sealed partial class PoisonChannel(
             return;
         }
         var reading = PoisonEventSerializer.Read(body);
-        if (reading.Event is { } happened) apply(happened);
-        else LogUnread(offset, reading.Reason);
+        if (reading.IsSuccess) apply(reading.Value);
+        else LogUnread(offset, reading.Error);
     }
 
     private void ReadMarker(string id, ReadOnlySpan<byte> body)

@@ -40,8 +40,8 @@ internal sealed class PoisonReplica(PoisonRules rules)
     /// </exception>
     public Task<PoisonState> AddAsync(PoisonEvent happened)
     {
-        if (PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)) is { Event: null } unread)
-            throw new ArgumentException(unread.Reason, nameof(happened));
+        if (PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Error is { } reason)
+            throw new ArgumentException(reason, nameof(happened));
         lock (_lock)
         {
             if (_stored.HasApplied(happened.EventId)) return Task.FromResult(_stored);

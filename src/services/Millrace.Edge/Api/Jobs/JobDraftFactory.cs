@@ -81,7 +81,7 @@ internal sealed class JobDraftFactory(
     }
 
     private static DraftImage? GetWatermark(Upload upload) => upload.WatermarkHash is { } hash
-        ? new DraftImage(upload.Watermark, Hex(hash), HeaderProbe.Read(upload.Watermark.Span).Header!)
+        ? new DraftImage(upload.Watermark, Hex(hash), HeaderProbe.Read(upload.Watermark.Span).Value!)
         : null;
 
     private static Problem WithTransformName(Problem problem, string name, JobRequest requested) =>

@@ -127,5 +127,5 @@ internal sealed record JobRequest(
 }
 
 /// <summary>One transform of a job request.</summary>
-/// <param name="NamesPosition">See <see cref="TransformParseResult.NamesPosition"/>.</param>
+/// <param name="NamesPosition">See <see cref="ParsedTransform.NamesPosition"/>.</param>
 internal sealed record RequestedTransform(string Name, Transform Transform, bool NamesPosition);

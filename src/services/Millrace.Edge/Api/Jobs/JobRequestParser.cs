@@ -149,17 +149,17 @@ internal static class JobRequestParser
             }
             if (Parse(value) is not { } parsing)
                 return JobRequest.InvalidField(field, "the value is not a valid transform", TransformAllowed);
-            if (parsing.Refusal is { } refusal) return RequestHead.ToProblem(refusal) with { ClosesConnection = true };
-            _transforms.Add(new(name, parsing.Transform!, parsing.NamesPosition));
+            if (!parsing.IsSuccess) return RequestHead.ToProblem(parsing.Error) with { ClosesConnection = true };
+            _transforms.Add(new(name, parsing.Value.Transform, parsing.Value.NamesPosition));
             return null;
         }
 
-        private TransformParseResult? Parse(JsonElement value) => value.ValueKind switch
+        private Result<ParsedTransform, TransformError>? Parse(JsonElement value) => value.ValueKind switch
         {
             JsonValueKind.String => PresetParser.Parse(value.GetString()!, presets),
             JsonValueKind.Object when value.EnumerateObject().All(field => IsScalar(field.Value)) =>
                 PresetParser.Parse([.. value.EnumerateObject().Select(ToParameter)], presets),
-            _ => null,
+            _ => (Result<ParsedTransform, TransformError>?)null,
         };
 
         private static bool IsScalar(JsonElement value) =>

@@ -42,8 +42,8 @@ internal sealed class JobSourceFetcher(
     public Problem? Check(string tenant, string text)
     {
         var verdict = OutboundUrl.Check(text, fetcher.Rules);
-        if (verdict.Refusal is { } refusal) return NotAllowed(refusal.GetMessage());
-        if (IsAllowed(tenant, verdict.Url!)) return null;
+        if (!verdict.IsSuccess) return NotAllowed(verdict.Error.Message);
+        if (IsAllowed(tenant, verdict.Value)) return null;
         return NotAllowed(OutboundUrlError.HostNotListed.GetMessage() + HostHint);
     }
 

@@ -23,8 +23,8 @@ internal sealed class PreviewEndpoint(
 {
     private static readonly Dictionary<string, Transform> Sizes = new(StringComparer.Ordinal)
     {
-        ["small"] = TransformParser.Parse("width=400&height=300&fit=cover&format=webp&frames=1").Transform!,
-        ["large"] = TransformParser.Parse("width=1600&height=1200&format=webp&frames=1").Transform!,
+        ["small"] = TransformParser.Parse("width=400&height=300&fit=cover&format=webp&frames=1").Value!.Transform,
+        ["large"] = TransformParser.Parse("width=1600&height=1200&format=webp&frames=1").Value!.Transform,
     };
 
     public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, ServeAsync);

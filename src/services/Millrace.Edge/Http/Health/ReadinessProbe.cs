@@ -24,7 +24,7 @@ internal sealed partial class ReadinessProbe(
     private static readonly ConversionRequest Request = new(
         TinyImage.Png, Transform.None with { Width = 8, Format = ImageFormat.Jpeg });
 
-    private static readonly ImageHeader Header = HeaderProbe.Read(TinyImage.Png).Header!;
+    private static readonly ImageHeader Header = HeaderProbe.Read(TinyImage.Png).Value!;
 
     private static readonly string ContentHash = System.Convert.ToHexStringLower(SHA256.HashData(TinyImage.Png));
 
