@@ -2,6 +2,7 @@ using System.CommandLine;
 using Millrace.Admin;
 using Millrace.Convert;
 using Millrace.Help;
+using Millrace.Hosting;
 using Millrace.Imaging.Transforms;
 using Millrace.TenantSettings;
 
@@ -53,7 +54,7 @@ public sealed class CommandParsingTests
     [InlineData("width=1,x")]
     [InlineData("width=1,2,3,4,5,6,7,8,9&dpr=1,2,3,4,5,6,7,8")]
     public void Sizes_WithAnInvalidList_AreRejected(string query) =>
-        Assert.Throws<InvalidDataException>(() => ParseSizes(query));
+        Assert.Throws<UsageException>(() => ParseSizes(query));
 
     [Theory]
     [InlineData("convert --widht 5 in out", "--width")]
@@ -87,7 +88,7 @@ public sealed class CommandParsingTests
 
         Assert.Equal("items/a%20b%2F%3F?a=%26%20", AdminPath.Format(path, command.Parse(["a b/?", "-a", "& "])));
         Assert.Equal("items/x", AdminPath.Format(path, command.Parse(["x"])));
-        Assert.All(["", ".", ".."], text => Assert.Throws<InvalidDataException>(
+        Assert.All(["", ".", ".."], text => Assert.Throws<UsageException>(
             () => AdminPath.Format(path, command.Parse([text]))));
     }
 
@@ -108,7 +109,7 @@ public sealed class CommandParsingTests
     [InlineData("example.com")]
     [InlineData("s3://bucket")]
     public void SourceOrigin_ThatIsNotAnOrigin_IsRejected(string text) =>
-        Assert.Throws<InvalidDataException>(() => SourceOrigin.Parse(text));
+        Assert.Throws<UsageException>(() => SourceOrigin.Parse(text));
 
     private static ParseResult Parse(string line) => MillraceCommand.Parse(line.Split(' '));
 

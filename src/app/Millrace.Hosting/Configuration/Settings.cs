@@ -40,7 +40,7 @@ internal static class Settings
         }
         catch (InvalidDataException exception)
         {
-            throw new InvalidDataException($"{exception.Message} {exception.GetBaseException().Message}", exception);
+            throw new UsageException($"{exception.Message} {exception.GetBaseException().Message}", exception);
         }
     }
 
@@ -61,14 +61,14 @@ internal static class Settings
     /// precedence over it.
     /// </summary>
     /// <param name="isOptional">Whether the file can be missing, as a data directory's own settings file can.</param>
-    /// <exception cref="InvalidDataException">The file is missing or is not valid JSON.</exception>
+    /// <exception cref="UsageException">The file is missing or is not valid JSON.</exception>
     public static void AddFile(ConfigurationManager configuration, string path, bool isOptional = false)
     {
         var full = Path.GetFullPath(path);
         if (!File.Exists(full))
         {
             if (isOptional) return;
-            throw new InvalidDataException($"--settings: The file '{path}' does not exist or is not accessible.");
+            throw new UsageException($"--settings: The file '{path}' does not exist or is not accessible.");
         }
         // The default file provider ignores files whose names start with a dot.
         var folder = new PhysicalFileProvider(Path.GetDirectoryName(full)!, ExclusionFilters.None);
@@ -86,7 +86,7 @@ internal static class Settings
         catch (InvalidDataException exception)
         {
             var reason = exception.GetBaseException().Message;
-            throw new InvalidDataException($"The settings file '{path}' could not be read: {reason}", exception);
+            throw new UsageException($"The settings file '{path}' could not be read: {reason}", exception);
         }
     }
 
@@ -144,7 +144,7 @@ internal static class Settings
     /// Creates the exception for a missing required setting. The exception includes all other settings errors, because
     /// the missing setting might be misspelled.
     /// </summary>
-    public static SettingsException CreateMissingException(IConfiguration configuration, string sentence) =>
+    public static UsageException CreateMissingException(IConfiguration configuration, string sentence) =>
         new([.. Validate(ConfiguredSetting.Read(configuration)), sentence]);
 
     private static IEnumerable<string> GetUnknownErrors(IReadOnlyList<ConfiguredSetting> given) =>
@@ -192,12 +192,4 @@ internal static class Settings
 
     private static IEnumerable<string> FormatFailures(OptionsValidationException exception) =>
         exception.Failures.Select(failure => SettingsCheck.FormatFailure(failure, exception.OptionsType));
-}
-
-/// <summary>The settings are invalid.</summary>
-/// <param name="failures">One error message per invalid setting.</param>
-internal sealed class SettingsException(IReadOnlyList<string> failures) : IOException(string.Join(' ', failures))
-{
-    /// <summary>One error message per invalid setting.</summary>
-    public IReadOnlyList<string> Failures => failures;
 }

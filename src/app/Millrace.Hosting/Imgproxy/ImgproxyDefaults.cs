@@ -35,7 +35,7 @@ internal static class ImgproxyDefaults
     /// <summary>Adds the variables and then the defaults, each with the lowest precedence.</summary>
     /// <param name="configuration">A configuration that already has all other sources.</param>
     /// <returns>The risk of each default that applies and is less safe than that of <c>millrace serve</c>.</returns>
-    /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
+    /// <exception cref="UsageException">A variable is invalid. The message names the variable.</exception>
     public static IReadOnlyList<string> AddTo(ConfigurationManager configuration, Variables given)
     {
         // Both sources take their values from one translation, because a setting can combine several variables.

@@ -17,7 +17,7 @@ internal static class ImgproxyVariables
     /// <summary>
     /// Adds the translated settings with the lowest precedence and returns warnings, such as for unsupported variables.
     /// </summary>
-    /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
+    /// <exception cref="UsageException">A variable is invalid. The message names the variable.</exception>
     public static IReadOnlyList<string> AddTo(IConfigurationBuilder configuration)
     {
         var variables = Variables.Read();
@@ -43,7 +43,7 @@ internal static class ImgproxyVariables
     }
 
     /// <summary>Returns the settings for the supported variables.</summary>
-    /// <exception cref="InvalidDataException">A variable is invalid. The message names the variable.</exception>
+    /// <exception cref="UsageException">A variable is invalid. The message names the variable.</exception>
     public static Dictionary<string, string?> Translate(Variables variables)
     {
         CheckPairs(variables);
@@ -63,7 +63,7 @@ internal static class ImgproxyVariables
         }
         catch (FormatException exception)
         {
-            throw new InvalidDataException($"{Variables.Prefix}{variable.Name}: {exception.Message}", exception);
+            throw new UsageException($"{Variables.Prefix}{variable.Name}: {exception.Message}", exception);
         }
     }
 
@@ -86,7 +86,7 @@ internal static class ImgproxyVariables
     {
         var (keys, salts) = (Count("KEY"), Count("SALT"));
         if (keys != salts || keys == 0)
-            throw new InvalidDataException("IMGPROXY_KEY and IMGPROXY_SALT must have the same number of values.");
+            throw new UsageException("IMGPROXY_KEY and IMGPROXY_SALT must have the same number of values.");
 
         int? Count(string name) => variables.Find(name) is { } value ? VariableMaps.Split(value).Length : null;
     }

@@ -19,12 +19,12 @@ internal static class ListenAddress
     }
 
     /// <summary>Replaces a host name with its address, because Kestrel listens on all interfaces for a name.</summary>
-    /// <exception cref="InvalidDataException">The URL is invalid, or the name is unknown.</exception>
+    /// <exception cref="UsageException">The URL is invalid, or the name is unknown.</exception>
     public static async Task<string> ResolveAsync(string url, CancellationToken cancellationToken)
     {
         if (url.StartsWith(UnixPrefix, StringComparison.Ordinal)) return url;
         if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || !url.Split(':')[^1].All(char.IsAsciiDigit))
-            throw new InvalidDataException($"IMGPROXY_BIND or PORT: '{url}' is not valid. Use HOST:PORT or :PORT.");
+            throw new UsageException($"IMGPROXY_BIND or PORT: '{url}' is not valid. Use HOST:PORT or :PORT.");
         if (parsed.HostNameType != UriHostNameType.Dns) return url;
         try
         {
@@ -33,7 +33,7 @@ internal static class ListenAddress
         }
         catch (SocketException exception)
         {
-            throw new InvalidDataException($"IMGPROXY_BIND: The host '{parsed.Host}' is unknown.", exception);
+            throw new UsageException($"IMGPROXY_BIND: The host '{parsed.Host}' is unknown.", exception);
         }
     }
 }

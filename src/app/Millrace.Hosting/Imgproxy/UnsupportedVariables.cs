@@ -22,7 +22,7 @@ internal static partial class UnsupportedVariables
     };
 
     /// <summary>Returns a warning for each variable that is ignored.</summary>
-    /// <exception cref="InvalidDataException">Ignoring a variable could leave the server open.</exception>
+    /// <exception cref="UsageException">Ignoring a variable could leave the server open.</exception>
     public static IReadOnlyList<string> Check(Variables variables)
     {
         // Templates often list every switch. A feature that is turned off needs no implementation.
@@ -33,7 +33,7 @@ internal static partial class UnsupportedVariables
             .Select(name => Describe(name, "can restrict access but is not supported. Check its spelling, and remove "
                 + "it only if you do not need the restriction."))
             .ToList();
-        if (errors.Count > 0) throw new InvalidDataException(string.Join(' ', errors));
+        if (errors.Count > 0) throw new UsageException(string.Join(' ', errors));
         var warnings = names.ConvertAll(name => Describe(name, "is not supported and is ignored."));
         if (AutoQualityVariables.FindWarning(variables) is { } warning) warnings.Add(warning);
         return warnings;

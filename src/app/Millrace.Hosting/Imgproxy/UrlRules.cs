@@ -39,12 +39,12 @@ internal static class UrlRules
     }
 
     /// <summary>Reads the URL rules without a host, for use by commands.</summary>
-    /// <exception cref="InvalidDataException">The settings are invalid. The message names the setting.</exception>
+    /// <exception cref="UsageException">The settings are invalid. The message names the setting.</exception>
     public static ImageUrlRules Read(IConfiguration configuration)
     {
         var options = configuration.GetSection(UrlOptions.Section).Read<UrlOptions>() ?? new UrlOptions();
         return UrlOptionsValidator.FindErrors(options) is { Count: > 0 } errors
-            ? throw new InvalidDataException($"{UrlOptions.Section}: {string.Join("; ", errors)}")
+            ? throw new UsageException($"{UrlOptions.Section}: {string.Join("; ", errors)}")
             : options.ToRules();
     }
 

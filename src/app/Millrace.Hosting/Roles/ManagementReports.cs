@@ -49,12 +49,12 @@ internal sealed class ManagementReports(IServiceProvider management) : IAsyncDis
                 management.GetRequiredService<TimeProvider>(),
                 management.GetRequiredService<ILogger<BillingReports>>());
         }
-        catch (Exception exception) when (exception is IOException or InvalidDataException
+        catch (Exception exception) when (exception is UsageException or IOException or InvalidDataException
             or UnauthorizedAccessException)
         {
             throw new BillingReportException("The stores of the billing data cannot be opened.", exception)
             {
-                IsNotConfigured = exception is SettingsException or InvalidDataException,
+                IsNotConfigured = exception is UsageException or InvalidDataException,
             };
         }
     }
@@ -79,7 +79,7 @@ internal sealed class ManagementReports(IServiceProvider management) : IAsyncDis
             Ledgers.Add(builder);
         RegionConnections.AddClients(builder.Services);
         return Settings.Validate(builder.Services) is { Count: > 0 } failures
-            ? throw new SettingsException(failures)
+            ? throw new UsageException(failures)
             : builder.Services.BuildServiceProvider();
     }
 

@@ -16,19 +16,19 @@ internal static partial class MemoryDumps
     /// <summary>
     /// Disables core dumps and prevents other processes of the same user from reading this process's memory.
     /// </summary>
-    /// <exception cref="InvalidDataException">Dumps cannot be disabled. The message describes the fix.</exception>
+    /// <exception cref="UsageException">Dumps cannot be disabled. The message describes the fix.</exception>
     public static void Disable()
     {
         if (Array.Find(Switches, IsOn) is { } found)
         {
-            throw new InvalidDataException(
+            throw new UsageException(
                 $"{found} is set, so a crash would write keys and images to a dump file. Unset it for this process.");
         }
         if (!OperatingSystem.IsLinux()) return;
         var none = default(ResourceLimit);
         if (setrlimit(ResourceCore, in none) != 0 || prctl(PrSetDumpable, 0, 0, 0, 0) != 0)
         {
-            throw new InvalidDataException(
+            throw new UsageException(
                 "Core dumps could not be disabled. Allow the setrlimit and prctl system calls for this process.");
         }
     }

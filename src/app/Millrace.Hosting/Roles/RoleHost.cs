@@ -74,7 +74,7 @@ internal static partial class RoleHost
             MemoryDumps.Disable();
             return await run();
         }
-        catch (SettingsException exception)
+        catch (UsageException exception)
         {
             return Fail([.. exception.Failures]);
         }

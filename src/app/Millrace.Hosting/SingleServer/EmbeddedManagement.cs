@@ -44,7 +44,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
     public SiteTenant Site => Services.GetRequiredService<SiteTenant>();
 
     /// <summary>Opens the database, starts the listener and creates the first tenant if none exists.</summary>
-    /// <exception cref="SettingsException">The management settings are invalid.</exception>
+    /// <exception cref="UsageException">The management settings are invalid.</exception>
     public static async Task<EmbeddedManagement> StartAsync(
         ServeArguments arguments, DataDirectory folder, CancellationToken cancellationToken)
     {
@@ -62,7 +62,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         // The Kestrel section describes the public listener.
         builder.WebHost.ConfigureKestrel(server => server.Configure());
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures)
-            throw new SettingsException(failures);
+            throw new UsageException(failures);
         var app = builder.Build();
         try
         {
@@ -98,10 +98,10 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         site.Id = found.Error switch
         {
             null => found.Value,
-            { Code: ManagementErrorCode.NotFound } => throw new InvalidDataException(
+            { Code: ManagementErrorCode.NotFound } => throw new UsageException(
                 $"{UrlRules.SiteSetting}: no account has the name or ID '{name}'. The account of a new server is named "
                 + "'first'. To see all names, start without this setting, and run 'millrace tenants list'."),
-            var error => throw new InvalidDataException($"{UrlRules.SiteSetting}: {error.Message}"),
+            var error => throw new UsageException($"{UrlRules.SiteSetting}: {error.Message}"),
         };
     }
 

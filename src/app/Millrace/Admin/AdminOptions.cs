@@ -93,7 +93,7 @@ internal static class AdminOptions
             ? ReadToken(tokenFile.FullName)
             : Environment.GetEnvironmentVariable(TokenVariable);
         return asked is not null && !string.IsNullOrWhiteSpace(token) ? (asked, token.Trim()) : throw new
-            InvalidDataException("Specify the server with --data DIR, or with --management URL and --token-file FILE "
+            UsageException("Specify the server with --data DIR, or with --management URL and --token-file FILE "
                 + $"(or the {AddressVariable} and {TokenVariable} environment variables).");
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Millrace.Hosting;
 
 namespace Millrace.Admin;
 
@@ -16,7 +17,7 @@ internal static class AdminPath
     public static IEnumerable<Symbol> GetInputs(FormattableString template) => template.GetArguments().OfType<Symbol>();
 
     /// <summary>Inserts the escaped values, and removes the query parameters of omitted options.</summary>
-    /// <exception cref="InvalidDataException">An argument cannot be a path segment.</exception>
+    /// <exception cref="UsageException">An argument cannot be a path segment.</exception>
     public static string Format(FormattableString template, ParseResult parsed)
     {
         var parts = Fill(template, input => Escape(input, GetValue(parsed, input))).Split('?', 2);
@@ -39,7 +40,7 @@ internal static class AdminPath
     {
         null => Omitted,
         "" or "." or ".." when input is Argument =>
-            throw new InvalidDataException($"<{input.Name}>: '{value}' is not a valid name or ID."),
+            throw new UsageException($"<{input.Name}>: '{value}' is not a valid name or ID."),
         _ => Uri.EscapeDataString(string.Create(CultureInfo.InvariantCulture, $"{value}")),
     };
 }

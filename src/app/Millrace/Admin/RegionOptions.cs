@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Millrace.Configuration;
+using Millrace.Hosting;
 using Millrace.Ledger.Dynamo;
 
 namespace Millrace.Admin;
@@ -42,7 +43,7 @@ internal sealed class RegionOptions
     public IReadOnlyList<Option> All => [_url, _store, _storeRegion, _ledger, _ledgerRegion];
 
     /// <summary>Builds a request body from the options and, for omitted options, from the current region.</summary>
-    /// <exception cref="InvalidDataException">An option has an invalid format.</exception>
+    /// <exception cref="UsageException">An option has an invalid format.</exception>
     public JsonObject BuildBody(ParseResult parsed, JsonNode? current)
     {
         var store = parsed.GetValue(_store) is { } storeUrl ? ParseStore(storeUrl) : null;
@@ -58,7 +59,7 @@ internal sealed class RegionOptions
     private static JsonNode? Merge(JsonNode? given, JsonNode? current, string? signingRegion)
     {
         if ((given ?? current?.DeepClone()) is not { } merged)
-            return signingRegion is null ? null : throw new InvalidDataException("--ledger-region requires --ledger.");
+            return signingRegion is null ? null : throw new UsageException("--ledger-region requires --ledger.");
         merged["signingRegion"] = signingRegion ?? FindRegion(given) ?? (string?)current?["signingRegion"];
         return merged;
     }
@@ -68,11 +69,11 @@ internal sealed class RegionOptions
 
     private static JsonObject ParseStore(string text) => Split(text, "s3://") is (var endpoint, { Length: > 0 } bucket)
         ? new() { ["endpoint"] = endpoint, ["bucket"] = bucket, ["pathStyle"] = endpoint is not null }
-        : throw new InvalidDataException($"--store must be {StoreFormat}, without credentials.");
+        : throw new UsageException($"--store must be {StoreFormat}, without credentials.");
 
     private static JsonObject ParseLedger(string text) => Split(text, "dynamodb://") is var (endpoint, table)
         ? new() { ["endpoint"] = endpoint, ["table"] = table.Length > 0 ? table : new DynamoLedgerOptions().Table }
-        : throw new InvalidDataException($"--ledger must be {LedgerFormat}, without credentials.");
+        : throw new UsageException($"--ledger must be {LedgerFormat}, without credentials.");
 
     // Returns null if the text is invalid. The management service validates the name.
     private static (string? Endpoint, string Name)? Split(string text, string amazonPrefix)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Millrace.Hosting;
 using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
@@ -41,7 +42,7 @@ internal static class RegionsCommand
     private static async Task<int> ChangeAsync(AdminCall call)
     {
         var (region, tag) = await call.Client.FindAsync(call.Path, call.Cancel);
-        var body = Change.BuildBody(call.Parsed, region ?? throw new InvalidDataException(
+        var body = Change.BuildBody(call.Parsed, region ?? throw new UsageException(
             $"The region '{call.Parsed.GetValue(Name)}' does not exist. Run 'millrace regions list' to see the "
             + "regions."));
         return call.Client.Print(await call.Client.PutAsync(call.Path, body, tag, call.Cancel));

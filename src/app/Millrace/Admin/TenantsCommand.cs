@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Millrace.Hosting;
 using static Millrace.Admin.AdminCommand;
 
 namespace Millrace.Admin;
@@ -91,7 +92,7 @@ internal static class TenantsCommand
         foreach (var field in tenant.Select(each => each.Key).Except(WritableFields).ToList()) tenant.Remove(field);
         if (parsed.GetResult(Regions) is null) tenant.Remove("regions");
         if (parsed.GetValue(AllRegions) && !tenant.TryAdd("regions", new JsonArray()))
-            throw new InvalidDataException("Specify either --regions or --all-regions, not both.");
+            throw new UsageException("Specify either --regions or --all-regions, not both.");
         foreach (var text in parsed.GetValue(Overrides) ?? [])
             Override((tenant["overrides"] ??= new JsonObject()).AsObject(), text);
     }
@@ -99,10 +100,10 @@ internal static class TenantsCommand
     private static void Override(JsonObject overrides, string text)
     {
         if (text.Split('=', 2) is not [var limit, var value])
-            throw new InvalidDataException($"--override: '{text}' is not in the format LIMIT=VALUE, as in burst=500.");
+            throw new UsageException($"--override: '{text}' is not in the format LIMIT=VALUE, as in burst=500.");
         if (value != "plan") overrides[limit] = ParseLimit(limit, value);
         else if (!overrides.Remove(limit))
-            throw new InvalidDataException($"--override: The tenant has no override named '{limit}'.");
+            throw new UsageException($"--override: The tenant has no override named '{limit}'.");
     }
 
     // The management service validates the name and the range.
@@ -111,6 +112,6 @@ internal static class TenantsCommand
         if (limit == "lanes") return new JsonArray([.. value.Split(',').Select(lane => (JsonNode)lane)]);
         return decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new InvalidDataException($"--override: The value of {limit} must be a number or 'plan'.");
+            : throw new UsageException($"--override: The value of {limit} must be a number or 'plan'.");
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Millrace.Hosting;
 using Millrace.Hosting.SingleServer;
 using static Millrace.Backups.BackupDirectory;
 
@@ -15,7 +16,7 @@ internal static class BackupReader
         var hashes = ReadManifest(backup);
         var database = FindName(hashes, DataSnapshot.Objects);
         if (database is null && FindName(hashes, DataBuckets.StoreName) is null)
-            throw new InvalidDataException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
+            throw new UsageException($"'{backup}' has no complete backup. Create one with 'millrace backup'.");
         using var target = RestoreTarget.Open(data);
         if (hashes.Keys.FirstOrDefault(name => !IsContent(name) && !IsIntact(backup, name, hashes[name])) is { } needed)
         {

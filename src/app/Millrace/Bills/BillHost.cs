@@ -19,7 +19,7 @@ internal static class BillHost
     private const string WorkFolderSetting = "Billing:WorkFolder";
 
     /// <summary>Loads the settings and registers the configured stores.</summary>
-    /// <exception cref="InvalidDataException">The settings are invalid.</exception>
+    /// <exception cref="UsageException">The settings are invalid.</exception>
     public static WebApplicationBuilder Compose(BillArguments arguments, LogLevel least)
     {
         var builder = Settings.CreateBuilder();
@@ -61,11 +61,11 @@ internal static class BillHost
         });
 
     /// <summary>Adds the settings that point to the stores in a server's data directory.</summary>
-    /// <exception cref="InvalidDataException">The directory does not exist.</exception>
+    /// <exception cref="UsageException">The directory does not exist.</exception>
     /// <exception cref="IOException">The directory lacks its object store.</exception>
     public static void AddDataDirectory(ConfigurationManager settings, DirectoryInfo data)
     {
-        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
+        if (!data.Exists) throw new UsageException($"--data: The directory '{data.FullName}' does not exist.");
         Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
         settings.AddInMemoryCollection(
         [

@@ -1,5 +1,6 @@
 using Millrace.Billing.Archive;
 using Millrace.Core.Objects;
+using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 
@@ -14,8 +15,8 @@ internal static class ColdStores
     private const string Section = "Archive:Store";
 
     /// <summary>Registers the cold store if one is configured.</summary>
-    /// <exception cref="SettingsException">The cold store's settings are invalid.</exception>
-    /// <exception cref="InvalidDataException">The section specifies neither a bucket nor a directory.</exception>
+    /// <exception cref="UsageException">The cold store's settings are invalid.</exception>
+    /// <exception cref="UsageException">The section specifies neither a bucket nor a directory.</exception>
     public static void Add(WebApplicationBuilder builder)
     {
         var settings = builder.Configuration.GetSection(Section).AsEnumerable(makePathsRelative: true)
@@ -25,17 +26,17 @@ internal static class ColdStores
 
         // Validate before remapping the keys, so that errors show the original setting names and their origins.
         if (Settings.Validate(ConfiguredSetting.Read(builder.Configuration)) is { Count: > 0 } wrong)
-            throw new SettingsException(wrong);
+            throw new UsageException(wrong);
 
         // Use a separate container, so that the cold store inherits none of the main store's settings.
         var inner = Settings.CreateBuilder();
         inner.Configuration.Sources.Clear();
         inner.Configuration.AddInMemoryCollection([new("Storage:S3:WriteOnce", "true")]);
         inner.Configuration.AddInMemoryCollection(settings);
-        if (!ObjectStores.Add(inner)) throw new InvalidDataException($"{Section}: Set S3:Bucket or Files:Folder.");
+        if (!ObjectStores.Add(inner)) throw new UsageException($"{Section}: Set S3:Bucket or Files:Folder.");
         if (Settings.Validate(inner.Services) is { Count: > 0 } failures)
         {
-            throw new SettingsException(
+            throw new UsageException(
                 [.. failures.Select(one => one.Replace("Storage:", Section + ":", StringComparison.Ordinal))]);
         }
         var provider = inner.Services.BuildServiceProvider();

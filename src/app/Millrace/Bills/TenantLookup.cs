@@ -1,5 +1,6 @@
 using Millrace.Connections;
 using Millrace.Core.Identity;
+using Millrace.Hosting;
 using Millrace.Hosting.Bills;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Logging;
@@ -39,7 +40,7 @@ internal static class TenantLookup
                 ? tenant
                 : ManagementError.Invalid("Names need a management database in the settings. Specify the tenant ID.");
         }
-        if (Settings.Validate(builder.Services) is { Count: > 0 } failures) throw new SettingsException(failures);
+        if (Settings.Validate(builder.Services) is { Count: > 0 } failures) throw new UsageException(failures);
         await using var app = builder.Build();
         await app.Services.OpenManagementStoreAsync(cancellationToken);
         var found = await app.Services.GetRequiredService<TenantNames>().ResolveAsync(tenant, cancellationToken);

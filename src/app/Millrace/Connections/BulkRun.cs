@@ -51,7 +51,7 @@ internal sealed class BulkRun(Report report, int concurrency, string server, Tim
         MillraceException { IsTransient: false } error => (int)error.StatusCode is not (401 or 403 or >= 300 and < 400),
         HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } => true,
         ObjectStoreException => false,
-        _ => exception is IOException or UnauthorizedAccessException or InvalidDataException,
+        _ => exception is UsageException or IOException or UnauthorizedAccessException or InvalidDataException,
     };
 
     /// <returns>Null if the exception is unexpected.</returns>

@@ -56,8 +56,8 @@ internal static class Conversion
                 "Interrupted. No partial files were written. Run the same command with --continue to resume.",
                 ExitCode.Failed);
         }
-        catch (Exception exception) when (exception
-            is KernelStartException or IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception exception) when (exception is UsageException or KernelStartException
+            or IOException or UnauthorizedAccessException or InvalidDataException)
         {
             return Fail(exception.Message);
         }

@@ -1,3 +1,4 @@
+using Millrace.Hosting;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Convert;
@@ -17,15 +18,15 @@ internal sealed record OutputSize(string Suffix, Transform Transform)
     /// <summary>
     /// Parses one transform per size. Widths and heights form pairs, and each pair is combined with every pixel ratio.
     /// </summary>
-    /// <exception cref="InvalidDataException">A list or a transform is invalid.</exception>
+    /// <exception cref="UsageException">A list or a transform is invalid.</exception>
     public static IReadOnlyList<OutputSize> Parse(ConvertArguments arguments)
     {
         var (widths, heights, ratios) = (Split(arguments, Width), Split(arguments, Height), Split(arguments, Dpr));
         var pairs = Math.Max(widths.Length, heights.Length);
         if (Math.Min(widths.Length, heights.Length) is > 1 and var fewer && fewer != pairs)
-            throw new InvalidDataException("--width and --height must list the same number of values, or one value.");
+            throw new UsageException("--width and --height must list the same number of values, or one value.");
         if (pairs * (long)ratios.Length > SizesMax)
-            throw new InvalidDataException($"--width, --height and --dpr can specify at most {SizesMax} sizes.");
+            throw new UsageException($"--width, --height and --dpr can specify at most {SizesMax} sizes.");
         var sizes =
             from pair in Enumerable.Range(0, pairs)
             let width = widths[pair % widths.Length]
@@ -53,6 +54,6 @@ internal sealed record OutputSize(string Suffix, Transform Transform)
         var query = arguments.Query.Select(
             pair => KeyValuePair.Create(pair.Key, size.GetValueOrDefault(pair.Key) ?? pair.Value));
         var parsing = (arguments with { Query = [.. query] }).Parse();
-        return parsing.IsSuccess ? parsing.Value.Transform : throw new InvalidDataException(parsing.Error.ToString());
+        return parsing.IsSuccess ? parsing.Value.Transform : throw new UsageException(parsing.Error.ToString());
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Runtime.InteropServices;
+using Millrace.Hosting;
 
 namespace Millrace.Convert;
 
@@ -29,7 +30,7 @@ internal sealed partial class TargetDirectory(string root, bool expectsLinks)
     public string ResolveRoot() => ResolveDirectory(Path.TrimEndingDirectorySeparator(Path.GetFullPath(root)));
 
     /// <summary>Keeps one item for each output file. Links can give an input and its output several names.</summary>
-    /// <exception cref="InvalidDataException">Two different inputs have the same output file.</exception>
+    /// <exception cref="UsageException">Two different inputs have the same output file.</exception>
     public List<T> RemoveRepeats<T>(IEnumerable<T> items, Func<T, string> getInput, Func<T, string> getOutput)
     {
         var files = items.GroupBy(item => Resolve(getOutput(item))).ToList();
@@ -38,7 +39,7 @@ internal sealed partial class TargetDirectory(string root, bool expectsLinks)
             var first = getInput(file.First());
             if (file.Skip(1).Select(getInput).FirstOrDefault(input => !FileIdentity.AreSame(input, first)) is { } other)
             {
-                throw new InvalidDataException(
+                throw new UsageException(
                     $"'{first}' and '{other}' would both be written to '{file.Key}'. Rename one of them.");
             }
         }

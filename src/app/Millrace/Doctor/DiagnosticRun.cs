@@ -4,6 +4,7 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
+using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.Secrets;
@@ -128,7 +129,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             var warnings = SettingsCheck.FindAmbiguous(ConfiguredSetting.Read(builder.Configuration));
             return (builder, [.. warnings.Select(warning => Finding.Warning("settings", warning))]);
         }
-        catch (SettingsException exception)
+        catch (UsageException exception)
         {
             return (null, [.. exception.Failures.Select(failure => Finding.Error("settings", failure))]);
         }
@@ -168,7 +169,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             .. Settings.Validate(builder.Services),
             .. OtherRolesSettings.GetErrors(ConfiguredSetting.Read(builder.Configuration), builder.Services),
         ];
-        return failures.Count == 0 ? builder : throw new SettingsException(failures);
+        return failures.Count == 0 ? builder : throw new UsageException(failures);
     }
 
     private Dictionary<string, string?> FromCommandLine()

@@ -59,7 +59,7 @@ internal static class InitCommand
     private static string? Read(string? hosts)
     {
         if (hosts is null || hosts.Contains('=', StringComparison.Ordinal)) return hosts;
-        return File.Exists(hosts) ? File.ReadAllText(hosts) : throw new InvalidDataException(
+        return File.Exists(hosts) ? File.ReadAllText(hosts) : throw new UsageException(
             $"--hosts: '{hosts}' is neither an existing file nor a host list such as '{RegionHosts.Example}'.");
     }
 }

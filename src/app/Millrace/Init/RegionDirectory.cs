@@ -1,4 +1,5 @@
 using System.Text;
+using Millrace.Hosting;
 using Millrace.Primitives.Files;
 
 namespace Millrace.Init;
@@ -29,7 +30,7 @@ internal sealed class RegionDirectory(string path)
     {
         var known = File.Exists(GetPath(HostsName)) ? File.ReadAllText(GetPath(HostsName)) : "";
         if (known.Length + (given ?? "").Length == 0)
-            throw new InvalidDataException($"Specify the hosts, for example: --hosts '{RegionHosts.Example}'");
+            throw new UsageException($"Specify the hosts, for example: --hosts '{RegionHosts.Example}'");
         // A saved list without a name describes the default region, which a later run must not rename.
         var isUnnamed = known.Length > 0 && given?.Contains("region=", StringComparison.Ordinal) == true
             && !known.Split('\n').Any(line => line.Split('#')[0].Contains("region=", StringComparison.Ordinal));

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Millrace.Hosting.Configuration;
+using Millrace.Hosting;
 using Millrace.Imaging.Text;
 
 namespace Millrace.Init;
@@ -65,7 +65,7 @@ internal sealed partial record RegionHosts
     /// Parses <c>role=host,host</c> entries separated by whitespace. <c>#</c> starts a comment. If a role appears more
     /// than once, its hosts are merged.
     /// </summary>
-    /// <exception cref="SettingsException">The entries do not form a valid region.</exception>
+    /// <exception cref="UsageException">The entries do not form a valid region.</exception>
     public static RegionHosts Parse(string text)
     {
         var words = text.Split('\n').SelectMany(line => line.Split('#')[0].Split(
@@ -87,7 +87,7 @@ internal sealed partial record RegionHosts
             .. hosts.ValidateTopology(), .. hosts.ValidateStores(), .. hosts.ValidateIdentity(),
             .. hosts.IsJoining ? hosts.ValidateJoin() : [],
         ];
-        return failures.Length == 0 ? hosts : throw new SettingsException(failures);
+        return failures.Length == 0 ? hosts : throw new UsageException(failures);
     }
 
     /// <summary>Returns warnings about choices that are valid but might be unintended.</summary>

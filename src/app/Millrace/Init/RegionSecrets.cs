@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Millrace.Hosting.Configuration;
+using Millrace.Hosting;
 using Millrace.Primitives.Files;
 
 namespace Millrace.Init;
@@ -100,7 +100,7 @@ internal sealed class RegionSecrets(string folder, bool isJoining)
     {
         var (id, key) = (ReadVariable(KeyIdVariable), ReadVariable(KeyVariable));
         if ((id is null) != (key is null))
-            throw new SettingsException([$"Set both {KeyIdVariable} and {KeyVariable}, or neither."]);
+            throw new UsageException($"Set both {KeyIdVariable} and {KeyVariable}, or neither.");
         if (id is not null) WriteIfMissing(path, $"{KeyIdVariable}={id}\n{KeyVariable}={key}");
         return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
     }
@@ -112,6 +112,6 @@ internal sealed class RegionSecrets(string folder, bool isJoining)
         if (string.IsNullOrEmpty(value)) return null;
         return value.All(letter => char.IsAsciiLetterOrDigit(letter) || "+/=:._-".Contains(letter))
             ? value
-            : throw new SettingsException([$"{name} can contain only ASCII letters, digits and any of +/=:._-"]);
+            : throw new UsageException($"{name} can contain only ASCII letters, digits and any of +/=:._-");
     }
 }

@@ -1,3 +1,5 @@
+using Millrace.Hosting;
+
 namespace Millrace.Plan;
 
 /// <summary>A typical conversion of a JPEG photo, with its cost on the project's benchmark machine.</summary>
@@ -31,7 +33,7 @@ internal sealed record ConversionKind(string Format, int Width, double KernelMs,
 
     public string Transform => FormattableString.Invariant($"width={Width}&format={Format}");
 
-    /// <exception cref="InvalidDataException">No kind has this name.</exception>
+    /// <exception cref="UsageException">No kind has this name.</exception>
     public static ConversionKind Parse(string name) => All.FirstOrDefault(kind => kind.Name == name)
-        ?? throw new InvalidDataException($"--conversion: '{name}' is invalid. Use one of {Names}.");
+        ?? throw new UsageException($"--conversion: '{name}' is invalid. Use one of {Names}.");
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text;
+using Millrace.Hosting;
 using Millrace.Hosting.Logging;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
@@ -32,7 +33,7 @@ internal static class Measurement
         PlanFigures figures, ConversionKind kind, FileInfo? photograph, CancellationToken cancellationToken)
     {
         if (photograph is null && figures.ImageKb > GeneratedKbMax)
-            throw new InvalidDataException("--measure: Specify an image file if --image-kb is greater than 1000.");
+            throw new UsageException("--measure: Specify an image file if --image-kb is greater than 1000.");
         await using var services = Compose();
         var pool = services.GetRequiredService<KernelPool>();
         await pool.StartAsync(cancellationToken);

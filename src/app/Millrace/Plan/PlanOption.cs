@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Millrace.Core.Cells;
+using Millrace.Hosting;
 
 namespace Millrace.Plan;
 
@@ -77,7 +78,7 @@ internal sealed record PlanOption(
     };
 
     /// <summary>Returns <paramref name="figures"/> with this option's value applied, if one was given.</summary>
-    /// <exception cref="InvalidDataException">The value is not a number or is out of range.</exception>
+    /// <exception cref="UsageException">The value is not a number or is out of range.</exception>
     public PlanFigures Apply(ParseResult parsed, PlanFigures figures)
     {
         if (parsed.GetValue(Option) is not { } text) return figures;
@@ -85,7 +86,7 @@ internal sealed record PlanOption(
         var kind = IsCount ? "an integer" : "a number";
         return isNumber && value >= Min && value <= Max && (!IsCount || double.IsInteger(value))
             ? Set(figures, value)
-            : throw new InvalidDataException(string.Create(
+            : throw new UsageException(string.Create(
                 CultureInfo.InvariantCulture, $"{Name}: '{text}' is invalid. Use {kind} from {Min} to {Max}."));
     }
 }

@@ -114,7 +114,7 @@ internal sealed class EdgeOperations(MillraceClient client, Uri address)
     {
         { Data: { } data, Edge: null, SecretFile: null } => DataDirectory.GetOperatorEndpoint(data),
         { Data: null, Edge: { } edge, SecretFile: { } secret } => (edge, secret.FullName),
-        _ => throw new InvalidDataException(
+        _ => throw new UsageException(
             "Specify the server with --data DIR, or with --edge URL and --secret-file FILE."),
     };
 

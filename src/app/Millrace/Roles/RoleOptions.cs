@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.SingleServer;
 using Millrace.Urls.Mounting;
@@ -147,7 +148,7 @@ internal static class RoleOptions
     {
         if (file is not null) Settings.AddFile(settings, file.FullName);
         if (data is null) return;
-        if (!data.Exists) throw new InvalidDataException($"--data: The directory '{data.FullName}' does not exist.");
+        if (!data.Exists) throw new UsageException($"--data: The directory '{data.FullName}' does not exist.");
         Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
     }
 }

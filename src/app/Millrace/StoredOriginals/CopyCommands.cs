@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Millrace.Client;
 using Millrace.Connections;
+using Millrace.Hosting;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
 namespace Millrace.StoredOriginals;
@@ -95,7 +96,7 @@ internal static class CopyCommands
         var (source, target) = (call.Names.Normalize(from), call.Names.Normalize(to));
         if (source == target)
         {
-            throw new InvalidDataException(
+            throw new UsageException(
                 "Both folders are the same. To change only the Unicode form, add --exact-names.");
         }
         var stored = await call.Names.ListAsync(from);
@@ -106,7 +107,7 @@ internal static class CopyCommands
         }
         else if (stored.Find(each => IsIn(target + call.Names.Normalize(each.Name), source)).Original is { } nested)
         {
-            throw new InvalidDataException($"'{nested.Path}' would end up in '{from}' again, so an interrupted run "
+            throw new UsageException($"'{nested.Path}' would end up in '{from}' again, so an interrupted run "
                 + "could not be resumed. Use two steps, through a new folder.");
         }
         var existing = (Ascii.IsValid(to) && stored.TrueForAll(each => Ascii.IsValid(each.Name))

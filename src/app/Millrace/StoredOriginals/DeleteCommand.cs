@@ -25,10 +25,10 @@ internal static class DeleteCommand
         },
         call => (call.Parsed.GetValue(StoredPath), call.Parsed.GetValue(Prefix)) switch
         {
-            ([.., '/'], null) => throw new InvalidDataException("To delete a folder, specify it with --prefix."),
+            ([.., '/'], null) => throw new UsageException("To delete a folder, specify it with --prefix."),
             ({ } path, null or "") => DeleteOneAsync(call, Check(path)),
             (null, { Length: > 0 } prefix) => DeletePrefixAsync(call, prefix),
-            _ => throw new InvalidDataException("Specify either a path or a --prefix that is not empty."),
+            _ => throw new UsageException("Specify either a path or a --prefix that is not empty."),
         });
 
     private static async Task<int> DeleteOneAsync(OriginalsConnection call, string given)

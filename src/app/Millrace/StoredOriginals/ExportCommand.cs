@@ -28,7 +28,7 @@ internal static class ExportCommand
         var root = call.Parsed.GetRequiredValue(SyncRun.Local).FullName;
         var prefix = ToFolder(call.Parsed.GetValue(SyncRun.Prefix));
         var stored = await call.Names.ListAsync(prefix);
-        if (stored.Count == 0) throw new InvalidDataException($"The folder '/{prefix}' has no originals.");
+        if (stored.Count == 0) throw new UsageException($"The folder '/{prefix}' has no originals.");
         var target = new TargetDirectory(root, call.Parsed.GetValue(TargetDirectory.FollowLinks));
         var plan = await DirectoryContent.RunScanAsync(
             () => new ExportPlan(root, stored, call.Names, target), call.Cancel);

@@ -1,5 +1,6 @@
 using Millrace.Client;
 using Millrace.Convert;
+using Millrace.Hosting;
 
 namespace Millrace.StoredOriginals;
 
@@ -36,7 +37,7 @@ internal sealed class ExportPlan
                 return new(original, target.Resolve(file));
             }
             catch (Exception exception)
-                when (exception is InvalidDataException or IOException or UnauthorizedAccessException)
+                when (exception is UsageException or InvalidDataException or IOException or UnauthorizedAccessException)
             {
                 return new(original, "", exception.Message);
             }

@@ -54,7 +54,7 @@ internal static class FocusCommand
     {
         if (text == None) return null;
         if (text.Split(',').Select(ParseFraction).ToArray() is [{ } x, { } y]) return new(x, y);
-        throw new InvalidDataException(
+        throw new UsageException(
             $"'{text}' is not a focal point. Specify two numbers from 0 to 1, such as 0.3,0.5, or '{None}'.");
     }
 

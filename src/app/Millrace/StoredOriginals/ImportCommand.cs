@@ -51,14 +51,14 @@ internal sealed class ImportCommand(
     {
         var root = call.Parsed.GetRequiredValue(SyncRun.Local).FullName;
         var prefix = ToFolder(call.Parsed.GetValue(SyncRun.Prefix));
-        if (!Directory.Exists(root)) throw new InvalidDataException($"The directory '{root}' does not exist.");
+        if (!Directory.Exists(root)) throw new UsageException($"The directory '{root}' does not exist.");
         if (call.Parsed.GetValue(SyncRun.Prefix) is "")
             Console.Error.WriteLine("millrace: warning: --prefix is empty, so the import applies to all originals.");
         var content = await DirectoryContent.RunScanAsync(() => DirectoryContent.Scan(root), call.Cancel);
         content.PrintSkipped();
 
         // An unmounted disk looks like an empty directory, and --delete would then delete everything.
-        if (content.Images.Count == 0) throw new InvalidDataException($"The directory '{root}' contains no images.");
+        if (content.Images.Count == 0) throw new UsageException($"The directory '{root}' contains no images.");
         return await new ImportCommand(call, root, prefix, content, await call.Names.ListAsync(prefix)).RunAsync();
     }
 

@@ -130,7 +130,7 @@ internal static class MigrateCommand
 
     private static WebApplicationBuilder Compose(FileInfo? settings, DirectoryInfo? data)
     {
-        if (data is { Exists: false }) throw new InvalidDataException($"--data: '{data.FullName}' does not exist.");
+        if (data is { Exists: false }) throw new UsageException($"--data: '{data.FullName}' does not exist.");
         var builder = Settings.CreateBuilder();
         builder.Logging.ClearProviders();
         if (settings is not null) Settings.AddFile(builder.Configuration, settings.FullName);
@@ -141,10 +141,10 @@ internal static class MigrateCommand
                 [new("Storage:Files:Folder", Path.Combine(data.FullName, "objects"))]);
             DataStoreCheck.Verify(data.FullName, builder.Configuration);
         }
-        if (!ObjectStores.Add(builder)) throw new InvalidDataException("The settings have no Storage section.");
+        if (!ObjectStores.Add(builder)) throw new UsageException("The settings have no Storage section.");
         SharedOriginals.Add(builder.Services, builder.Configuration);
         return Settings.Validate(builder.Services) is { Count: > 0 } failures
-            ? throw new SettingsException(failures)
+            ? throw new UsageException(failures)
             : builder;
     }
 

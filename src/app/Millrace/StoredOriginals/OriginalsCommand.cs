@@ -67,7 +67,7 @@ internal static class OriginalsCommand
         var entries = call.Parsed.GetValue(Folder) switch
         {
             null => call.Originals.ListAsync(prefix ?? "", call.Cancel).Select(ToJson),
-            _ when prefix is not null => throw new InvalidDataException("Specify either --prefix or --folder."),
+            _ when prefix is not null => throw new UsageException("Specify either --prefix or --folder."),
             var folder => call.Originals.ListFolderAsync(ToFolder(folder), call.Cancel).Select(
                 entry => entry.Original is { } original ? ToJson(original) : new JsonObject { ["path"] = entry.Path }),
         };
@@ -97,7 +97,7 @@ internal static class OriginalsCommand
     private static async Task<Original> FetchAsync(OriginalsConnection call, string text, string? path)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url))
-            throw new InvalidDataException($"'{text}' is neither a file nor a valid URL.");
+            throw new UsageException($"'{text}' is neither a file nor a valid URL.");
         path = Check(path ?? Uri.UnescapeDataString(url.Segments[^1]));
         return await call.Originals.UploadFromUrlAsync(
             await call.Names.ResolveAsync(path) ?? path, url,
@@ -107,7 +107,7 @@ internal static class OriginalsCommand
     private static async Task<Original> SendAsync(OriginalsConnection call, string file, string? path)
     {
         path ??= file == ConvertArguments.StandardStream
-            ? throw new InvalidDataException("Specify the path of the original, because stdin has no file name.")
+            ? throw new UsageException("Specify the path of the original, because stdin has no file name.")
             : Path.GetFileName(file);
 
         // The server enforces its own size limit.

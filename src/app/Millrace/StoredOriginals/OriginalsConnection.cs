@@ -2,6 +2,7 @@ using System.CommandLine;
 using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Convert;
+using Millrace.Hosting;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Roles;
@@ -80,7 +81,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
 
     /// <summary>Rejects the paths that the client library treats as programming errors.</summary>
     public static string Check(string path) => path.Split('/').Any(segment => segment is "" or "." or "..")
-        ? throw new InvalidDataException(
+        ? throw new UsageException(
             $"The path '{path}' has an empty, '.' or '..' segment. Specify a path such as shoes/red.jpg.")
         : path;
 
@@ -107,7 +108,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
     {
         null => parsed.GetRequiredValue(Server),
         _ when parsed.GetResult(Server) is { Implicit: false } =>
-            throw new InvalidDataException("Specify either --server or --data."),
+            throw new UsageException("Specify either --server or --data."),
         var data => DataDirectory.GetPublicEndpoint(data),
     };
 

@@ -57,7 +57,7 @@ internal static class TrashCommand
     {
         // An unset variable in "$FOLDER/" must not select the whole trash.
         if (call.Parsed.GetValue(Prefix)?.Trim('/') is "")
-            throw new InvalidDataException("--prefix names no folder. To empty the whole trash, omit it.");
+            throw new UsageException("--prefix names no folder. To empty the whole trash, omit it.");
         var filter = GetFilter(call.Parsed);
         if (await FindWarningAsync(call, filter) is { } warning) PrefixWarning.Print(filter.Prefix, warning);
         if (call.IsDryRun)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using Millrace.Client;
 using Millrace.Connections;
+using Millrace.Hosting;
 
 namespace Millrace.StoredOriginals;
 
@@ -32,8 +33,8 @@ internal static class TrashOptions
         (parsed.GetValue(Prefix), parsed.GetValue(Since), parsed.GetValue(Until)) switch
         {
             // An unset shell variable must not select the whole trash.
-            ("", _, _) => throw new InvalidDataException("--prefix is empty. To select all paths, use --prefix /."),
-            var (_, since, until) when since > until => throw new InvalidDataException("--since is after --until."),
+            ("", _, _) => throw new UsageException("--prefix is empty. To select all paths, use --prefix /."),
+            var (_, since, until) when since > until => throw new UsageException("--since is after --until."),
             var (prefix, since, until) => new() { Prefix = prefix?.TrimStart('/') ?? "", Since = since, Until = until },
         };
 

@@ -44,11 +44,11 @@ internal static class TrashRestoreCommand
     {
         var (path, filter) = (call.Parsed.GetValue(StoredPath), GetFilter(call.Parsed));
         var hasPrefix = call.Parsed.GetValue(Prefix) is not null;
-        if (path is not null && hasPrefix) throw new InvalidDataException("Specify either a path or --prefix.");
+        if (path is not null && hasPrefix) throw new UsageException("Specify either a path or --prefix.");
         if (call.Parsed.GetValue(Id) is not null || path?.EndsWith('/') == false)
             return RestoreOneAsync(call, path, filter);
         if (path is null && !hasPrefix && filter.Since is null)
-            throw new InvalidDataException("Specify a path, --id, --prefix or --since.");
+            throw new UsageException("Specify a path, --id, --prefix or --since.");
         return RestoreAllAsync(
             call, path is null ? filter : filter with { Prefix = OriginalsConnection.ToFolder(path) });
     }
@@ -94,9 +94,9 @@ internal static class TrashRestoreCommand
     {
         var overwrite = call.Parsed.GetValue(Overwrite);
         if (call.Parsed.GetValue(To) is not null)
-            throw new InvalidDataException("--to applies only to one original. Restore the folder, then rename it.");
+            throw new UsageException("--to applies only to one original. Restore the folder, then rename it.");
         if (overwrite && filter.Since is null)
-            throw new InvalidDataException("--overwrite needs --since, the time to which the originals return.");
+            throw new UsageException("--overwrite needs --since, the time to which the originals return.");
         if (call.IsDryRun) return await PreviewAllAsync(call, filter, overwrite);
         var result = await call.Patient.Trash.RestoreAllAsync(filter, overwrite, call.Cancel);
         foreach (var entry in result.Skipped)

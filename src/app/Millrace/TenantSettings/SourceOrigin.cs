@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Millrace.Hosting;
 using Millrace.Imaging.Dialects;
 
 namespace Millrace.TenantSettings;
@@ -8,7 +9,7 @@ internal static class SourceOrigin
 {
     private const string Wildcard = "://*.";
 
-    /// <exception cref="InvalidDataException">The text is not an HTTP or HTTPS origin.</exception>
+    /// <exception cref="UsageException">The text is not an HTTP or HTTPS origin.</exception>
     public static JsonNode Parse(string text)
     {
         var exact = text.Replace(Wildcard, "://", StringComparison.Ordinal);
@@ -16,7 +17,7 @@ internal static class SourceOrigin
             || url is not { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" }
             || url.GetAsciiHost() is not { Length: > 0 } host)
         {
-            throw new InvalidDataException(
+            throw new UsageException(
                 $"'{text}' is not an origin. Specify a scheme and a host without a path, as in https://example.com.");
         }
         var source = new JsonObject { ["scheme"] = url.Scheme, ["host"] = (exact == text ? "" : ".") + host };

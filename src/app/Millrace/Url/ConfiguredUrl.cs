@@ -2,6 +2,7 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Hosting;
 using Millrace.Hosting.Imgproxy;
 using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
@@ -20,14 +21,14 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
 
     /// <summary>Finds the dialect of a URL.</summary>
     /// <param name="name">The dialect to use, or null to select it as the server would.</param>
-    /// <exception cref="InvalidDataException">The settings are invalid, or no dialect matches the URL.</exception>
+    /// <exception cref="UsageException">The settings are invalid, or no dialect matches the URL.</exception>
     public static ConfiguredUrl Create(UrlLocation location, string? name, IConfiguration configuration)
     {
         CheckTenant(location);
         var rules = UrlRules.Read(configuration);
         var options = configuration.GetSection(ImageServingOptions.Section).Read<ImageServingOptions>() ?? new();
         var sources = configuration.GetSection(SourceOptions.Section).Read<SourceOptions>() ?? new();
-        if (ServerDialects.Check(options) is { } error) throw new InvalidDataException($"Pictures:{error}");
+        if (ServerDialects.Check(options) is { } error) throw new UsageException($"Pictures:{error}");
         var target = location.Target;
         name ??= options is { Dialect: "", Dialects: [] } ? FindByPath(target) : null;
         var all = new ServerDialects(options with { Dialect = name ?? options.Dialect }, sources, rules).All;
@@ -37,14 +38,14 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
         { MayLackKeys = true };
         var mounted = MountedDialect.Find(
             [.. all.Where(each => name is null || each.Dialect.Name == name)], location.Host, ref target)
-            ?? throw new InvalidDataException(owner.DescribeMismatch());
+            ?? throw new UsageException(owner.DescribeMismatch());
         return new(location, owner with { Dialects = [AddPlaceholders(mounted, location).ToOwnerDialect()] });
     }
 
     private static void CheckTenant(UrlLocation location)
     {
         if (location.Tenant is not { } tenant || IdentityNames.IsValid(tenant)) return;
-        throw new InvalidDataException($"'{tenant}' is not a tenant ID. To find a tenant by name, connect to its "
+        throw new UsageException($"'{tenant}' is not a tenant ID. To find a tenant by name, connect to its "
             + "running server with --data or --management, and omit --key.");
     }
 

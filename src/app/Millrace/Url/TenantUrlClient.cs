@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Millrace.Admin;
+using Millrace.Hosting;
 using Millrace.Urls.Inspection;
 
 namespace Millrace.Url;
@@ -27,7 +28,7 @@ internal sealed class TenantUrlClient(AdminClient client, string tenant, Cancell
     {
         // These segments would address another resource.
         if (tenant is "" or "." or "..")
-            throw new InvalidDataException($"'{tenant}' is not a valid tenant name or ID.");
+            throw new UsageException($"'{tenant}' is not a valid tenant name or ID.");
         var response = await client.SendAsync(
             HttpMethod.Post, $"tenants/{Uri.EscapeDataString(tenant)}/urls:{action}", new JsonObject { ["url"] = url },
             cancellationToken);

@@ -125,7 +125,7 @@ internal static class UrlCommand
         if (parsed.GetValue(Tenant) is not null)
         {
             if (!hasOverride) return true;
-            throw new InvalidDataException("--tenant cannot be combined with --key, --salt or --dialect.");
+            throw new UsageException("--tenant cannot be combined with --key, --salt or --dialect.");
         }
         return !hasOverride && CanAskForTenant(parsed, location, site);
     }
@@ -218,12 +218,12 @@ internal static class UrlCommand
         {
             (null, null) => url.Mount.Apply(url.Owner.Signing).Pairs,
             ({ } text, null) when !isImgproxy => [DialectMount.CreatePair(url.Mount.Dialect.DecodeKey(text)
-                ?? throw new InvalidDataException("The key must be in Base64, like Umbraco's HMACSecretKey."))],
+                ?? throw new UsageException("The key must be in Base64, like Umbraco's HMACSecretKey."))],
             var (key, salt) => [new UrlSigningPair("--key", key ?? "", salt ?? "")],
         };
         return pairs.All(pair => IsHexadecimal(pair.Key) && (!isImgproxy || IsHexadecimal(pair.Salt)))
             ? pairs
-            : throw new InvalidDataException("The key and salt must each be an even number of hexadecimal digits.");
+            : throw new UsageException("The key and salt must each be an even number of hexadecimal digits.");
     }
 
     private static bool IsHexadecimal(string text) =>

@@ -249,7 +249,7 @@ internal static class Export
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException(
+            throw new UsageException(
                 $"--customers: '{file.FullName}' must be a JSON object that maps tenants to customer IDs: "
                 + exception.Message,
                 exception);
@@ -274,7 +274,7 @@ internal static class Export
         {
             var parts = header.Split(':', 2, StringSplitOptions.TrimEntries);
             if (parts.Length != 2 || !client.DefaultRequestHeaders.TryAddWithoutValidation(parts[0], parts[1]))
-                throw new InvalidDataException($"--header: '{header}' is not in the format 'name: value'.");
+                throw new UsageException($"--header: '{header}' is not in the format 'name: value'.");
         }
         return client;
     }

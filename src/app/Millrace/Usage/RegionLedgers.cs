@@ -1,5 +1,6 @@
 using Millrace.Billing.Regions;
 using Millrace.Core.Usage;
+using Millrace.Hosting;
 using Millrace.Management;
 
 namespace Millrace.Usage;
@@ -11,13 +12,13 @@ internal static class RegionLedgers
     /// Returns the ledgers in the records of the regions that had not been removed by a given time. If the installation
     /// has no region records, returns the ledger in the settings.
     /// </summary>
-    /// <exception cref="InvalidDataException">There are no region records, and no ledger is configured.</exception>
+    /// <exception cref="UsageException">There are no region records, and no ledger is configured.</exception>
     public static async Task<List<NamedLedger>> ListAsync(
         IServiceProvider services, DateTimeOffset from, CancellationToken cancellationToken)
     {
         var regions = await ListRegionsAsync(services, cancellationToken);
         if (regions.Count > 0) return NamedLedger.FromRegions(regions, from);
-        var ledger = services.GetService<IUsageLedger>() ?? throw new InvalidDataException(
+        var ledger = services.GetService<IUsageLedger>() ?? throw new UsageException(
             "No usage ledger is configured. See Ledger:Kind in docs/reference/settings.md.");
         var name = services.GetRequiredService<IConfiguration>()["Metering:Region"] ?? "local";
         return [new(name, ledger, services.GetRequiredService<IUsageRows>())];
