@@ -57,10 +57,12 @@ internal sealed record TrashMarker(string Tenant, string Name, DateTimeOffset? D
         $"{OriginalKeys.GetTrashPrefix(Tenant)}{Name}~{DueAt?.ToUnixTimeMilliseconds() ?? 0}"));
 
     /// <summary>Parses a <see cref="Key"/>. Returns null for any other key.</summary>
-    public static TrashMarker? Parse(ObjectKey key) =>
-        key.ToString().Split('/') is [_, var tenant, var last] && last.Split('~') is [{ Length: > 0 } name, var time]
-        && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var due)
-        && due <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-            ? new(tenant, name, due == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(due))
-            : null;
+    public static TrashMarker? Parse(ObjectKey key)
+    {
+        if (key.ToString().Split('/') is not [_, var tenant, var last]) return null;
+        if (last.Split('~') is not [{ Length: > 0 } name, var time]) return null;
+        if (!long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var due)) return null;
+        if (due > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()) return null;
+        return new(tenant, name, due == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(due));
+    }
 }

@@ -61,11 +61,13 @@ public sealed record WriteConditions
         return new(status, current, current.WithFocalPoint(point), storedBytes);
     }
 
-    private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? wanted, long storedBytes) =>
-        !AreMet(current) ? WriteStatus.PreconditionFailed
-        : wanted is null ? (current is null ? WriteStatus.NotFound : WriteStatus.Written)
-        : Fits(wanted.Bytes - (current?.Bytes ?? 0), storedBytes) ? WriteStatus.Written
-        : WriteStatus.LimitExceeded;
+    private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? wanted, long storedBytes)
+    {
+        if (!AreMet(current)) return WriteStatus.PreconditionFailed;
+        if (wanted is null) return current is null ? WriteStatus.NotFound : WriteStatus.Written;
+        var addedBytes = wanted.Bytes - (current?.Bytes ?? 0);
+        return Fits(addedBytes, storedBytes) ? WriteStatus.Written : WriteStatus.LimitExceeded;
+    }
 
     private bool AreMet(StoredOriginal? current) =>
         IsUnchanged(current) && (IfNoneMatch is null || !Matches(IfNoneMatch, current));

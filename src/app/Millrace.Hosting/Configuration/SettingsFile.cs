@@ -27,11 +27,12 @@ internal sealed class SettingsFile : JsonConfigurationSource
             }
         }
 
-        private static string? Normalize(KnownSetting known, string? text) =>
-            (known.Type == typeof(int) || known.Type == typeof(long))
-            && decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-            && decimal.IsInteger(number)
-                ? number.ToString("0", CultureInfo.InvariantCulture)
-                : text ?? known.Default as string;
+        private static string? Normalize(KnownSetting known, string? text)
+        {
+            if (text is null) return known.Default as string;
+            if (known.Type != typeof(int) && known.Type != typeof(long)) return text;
+            if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)) return text;
+            return decimal.IsInteger(number) ? number.ToString("0", CultureInfo.InvariantCulture) : text;
+        }
     }
 }

@@ -130,10 +130,12 @@ internal static class UrlCommand
         return !hasOverride && CanAskForTenant(parsed, location, site);
     }
 
-    private static bool CanAskForTenant(ParseResult parsed, UrlLocation location, string? site) =>
-        location.Tenant is null && site is null
-            ? HasHostName(location) && NamesManagement(parsed)
-            : NamesManagement(parsed) || (parsed.GetValue(Data) is null && AdminOptions.HasAddressVariable());
+    private static bool CanAskForTenant(ParseResult parsed, UrlLocation location, string? site)
+    {
+        if (location.Tenant is null && site is null) return HasHostName(location) && NamesManagement(parsed);
+        if (NamesManagement(parsed)) return true;
+        return parsed.GetValue(Data) is null && AdminOptions.HasAddressVariable();
+    }
 
     private static bool HasHostName(UrlLocation location) => Uri.CheckHostName(location.Host) == UriHostNameType.Dns;
 

@@ -25,11 +25,13 @@ public static class FrameSelection
     };
 
     /// <summary>Returns the maximum number of output frames. This is 1 unless both formats support animation.</summary>
-    public static int GetMaxOutputFrames(this Transform transform, ImageFormat source) =>
-        source.Info().MayBeAnimated
-        && (transform.Format.IsAuto || transform.GetOutputFormat(source).SupportsAnimationFrom(source))
-            ? transform.FramesMax ?? int.MaxValue
-            : 1;
+    public static int GetMaxOutputFrames(this Transform transform, ImageFormat source)
+    {
+        if (!source.Info().MayBeAnimated) return 1;
+        var canAnimate = transform.Format.IsAuto || transform.GetOutputFormat(source).SupportsAnimationFrom(source);
+        if (!canAnimate) return 1;
+        return transform.FramesMax ?? int.MaxValue;
+    }
 
     /// <summary>
     /// Returns the range of source pages or frames to use for non-animated output, or null if the transform selects no

@@ -176,10 +176,9 @@ public readonly record struct KernelReplyHeader(
         var lengths = header.TextBytes is >= 0 and <= KernelFrames.TextBytesMax
             && header.ImageBytes >= 0 && header.ImageBytes <= imageBytesMax;
         var isImage = header.Sequence != 0 && header.Failure == 0;
-        return lengths
-            && Enum.IsDefined(header.Format)
-            && (header.Source is null || Enum.IsDefined(header.Source.Format))
-            && isImage == header.ImageBytes > 0
-            && (!isImage || header is { Width: > 0, Height: > 0, Frames: > 0, Source: not null });
+        if (!lengths || !Enum.IsDefined(header.Format)) return false;
+        if (header.Source is not null && !Enum.IsDefined(header.Source.Format)) return false;
+        if (!isImage) return header.ImageBytes <= 0;
+        return header is { ImageBytes: > 0, Width: > 0, Height: > 0, Frames: > 0, Source: not null };
     }
 }

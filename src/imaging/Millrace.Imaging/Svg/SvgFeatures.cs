@@ -67,10 +67,12 @@ internal static class SvgFeatures
     }
 
     // A link does not affect the drawing.
-    private static ImageWarnings CheckReference(SvgElement element, string url) =>
-        element.Name == "a" || url.Length == 0 || url[0] == '#' || (element.IsImage && DataUrl.Matches(url))
-            ? ImageWarnings.None
-            : ImageWarnings.SvgExternalReference;
+    private static ImageWarnings CheckReference(SvgElement element, string url)
+    {
+        if (element.Name == "a" || url is "" or ['#', ..]) return ImageWarnings.None;
+        var isEmbeddedImage = element.IsImage && DataUrl.Matches(url);
+        return isEmbeddedImage ? ImageWarnings.None : ImageWarnings.SvgExternalReference;
+    }
 
     private static bool PositionsCharacters(string name, string value) => name switch
     {

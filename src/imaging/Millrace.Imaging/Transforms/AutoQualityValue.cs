@@ -47,9 +47,12 @@ internal static class AutoQualityValue
         return true;
     }
 
-    private static bool HasValidFields(string[] parts, bool isSize) =>
-        (isSize || parts[0] == Dssim) && parts.Length >= 2 && parts[^1].Length > 0
-        && parts.Length <= (isSize ? PartsMax - 1 : PartsMax);
+    private static bool HasValidFields(string[] parts, bool isSize)
+    {
+        if (!isSize && parts[0] != Dssim) return false;
+        var countMax = isSize ? PartsMax - 1 : PartsMax;
+        return parts.Length >= 2 && parts.Length <= countMax && parts[^1].Length > 0;
+    }
 
     private static bool ReadTarget(string text, bool isSize, out decimal target)
     {

@@ -102,9 +102,13 @@ internal readonly record struct ScaleFactors(double X, double Y, double Density)
         };
     }
 
-    private static bool UsesCover(Transform t, double width, double height) =>
-        t.Fit is Fit.Cover or Fit.CoverDown or Fit.Outside
-        || (t.Fit == Fit.Auto && width >= height == t.Width >= t.Height);
+    private static bool UsesCover(Transform t, double width, double height)
+    {
+        if (t.Fit != Fit.Auto) return t.Fit is Fit.Cover or Fit.CoverDown or Fit.Outside;
+        var isSourceLandscape = width >= height;
+        var isTargetLandscape = t.Width >= t.Height;
+        return isSourceLandscape == isTargetLandscape;
+    }
 
     // Returns the largest area with the target aspect ratio that fits within both the image and the target size.
     private static (int Width, int Height) GetInscribedSize(int width, int height, int boxWidth, int boxHeight)

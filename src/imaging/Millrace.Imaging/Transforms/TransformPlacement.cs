@@ -55,11 +55,13 @@ internal static class TransformPlacement
     }
 
     /// <summary>Resets the centering rule if the transform positions nothing.</summary>
-    public static Transform NormalizeCentering(Transform t) =>
-        t.Centering == Centering.Exact || CropsToBox(t) || HasGravityCrop(t) || Extends(t) || ScalesPadding(t)
-        || (t.Watermark is not null && t.GetWatermarks().Any(mark => mark.Size is not null))
-            ? t
-            : t with { Centering = Centering.Exact };
+    public static Transform NormalizeCentering(Transform t)
+    {
+        if (t.Centering == Centering.Exact) return t;
+        if (CropsToBox(t) || HasGravityCrop(t) || Extends(t) || ScalesPadding(t)) return t;
+        var sizesWatermark = t.Watermark is not null && t.GetWatermarks().Any(mark => mark.Size is not null);
+        return sizesWatermark ? t : t with { Centering = Centering.Exact };
+    }
 
     /// <summary>
     /// Converts a focus point to the equivalent compass point if both coordinates are at an edge or the center.

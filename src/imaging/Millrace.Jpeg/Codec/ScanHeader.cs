@@ -34,7 +34,11 @@ internal sealed record ScanHeader(Component[] Components, int First, int Last, i
         return true;
     }
 
-    private bool HasValidRanges() =>
-        Lowest <= LowestMax && (!IsRefinement || Before == Lowest + 1)
-        && (IsDc ? Last == 0 : Components.Length == 1 && First <= Last && Last < Component.BlockSize);
+    private bool HasValidRanges()
+    {
+        if (Lowest > LowestMax) return false;
+        if (IsRefinement && Before != Lowest + 1) return false;
+        if (IsDc) return Last == 0;
+        return Components.Length == 1 && First <= Last && Last < Component.BlockSize;
+    }
 }

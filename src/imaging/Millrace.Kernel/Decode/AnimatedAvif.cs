@@ -78,9 +78,12 @@ internal static class AnimatedAvif
         }
     }
 
-    private static (int Zero, float Length) GetRange(int bits, bool isFull, bool isChroma) => (
-        (isChroma ? 128 : isFull ? 0 : 16) << (bits - 8),
-        isFull ? (1 << bits) - 1 : (isChroma ? 224 : 219) << (bits - 8));
+    private static (int Zero, float Length) GetRange(int bits, bool isFull, bool isChroma)
+    {
+        var shift = bits - 8;
+        if (isFull) return (isChroma ? 128 << shift : 0, (1 << bits) - 1);
+        return isChroma ? (128 << shift, 224 << shift) : (16 << shift, 219 << shift);
+    }
 
     // Subsampled chroma is interpolated bilinearly.
     private static void ReadRow(DecodedTile picture, int plane, int y, (int Zero, float Length) range, float[] row)

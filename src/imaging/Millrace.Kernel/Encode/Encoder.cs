@@ -97,11 +97,14 @@ internal static class Encoder
     }
 
     // Animations are always written in RGB. Chromium ignores the profile of an animated WebP.
-    private static bool CanKeepProfile(WorkingImage picture, Transform transform, ImageFormat format) =>
-        transform.Color != ColorPolicy.Keep || !Colors.HasMatchingProfile(picture.Image)
-        || (picture.Image.Bands < 3
-            ? format.Info().SupportsGrayProfile && picture.Frames == 1
-            : format.Info().SupportsProfile && (format != ImageFormat.Webp || picture.Frames == 1));
+    private static bool CanKeepProfile(WorkingImage picture, Transform transform, ImageFormat format)
+    {
+        if (transform.Color != ColorPolicy.Keep || !Colors.HasMatchingProfile(picture.Image)) return true;
+        var isStill = picture.Frames == 1;
+        if (picture.Image.Bands < 3) return isStill && format.Info().SupportsGrayProfile;
+        if (format == ImageFormat.Webp && !isStill) return false;
+        return format.Info().SupportsProfile;
+    }
 
     private static EncodedImage EncodeOnce(WorkingImage picture, Transform transform, RouteFacts facts)
     {

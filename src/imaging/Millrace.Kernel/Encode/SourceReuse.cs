@@ -16,14 +16,12 @@ internal static class SourceReuse
     {
         var source = request.Source.Span;
         var notices = picture.Notices ?? CopyrightNotices.None;
-        if (!picture.HasSourceColors
-            || (picture.Width, picture.Height, picture.Frames) != (header.Width, header.Height, header.Frames)
-            || (notices != CopyrightNotices.None && header.Format != ImageFormat.Jpeg)
-            || !UnchangedSource.IsAcceptable(request.Transform, ContentHeuristics.Complete(header, source))
-            || BareImage.Extract(source, header.Format) is not { } bare)
-        {
-            return result;
-        }
+        var hasSourceSize =
+            (picture.Width, picture.Height, picture.Frames) == (header.Width, header.Height, header.Frames);
+        if (!picture.HasSourceColors || !hasSourceSize) return result;
+        if (notices != CopyrightNotices.None && header.Format != ImageFormat.Jpeg) return result;
+        if (!UnchangedSource.IsAcceptable(request.Transform, ContentHeuristics.Complete(header, source))) return result;
+        if (BareImage.Extract(source, header.Format) is not { } bare) return result;
         bare = JpegNotices.Add(bare, notices);
         return bare.Length < result.Bytes.Length ? new(bare, header.Format, result.Route) : result;
     }

@@ -29,8 +29,13 @@ internal readonly record struct AreaStart(double Value, bool IsAlignment)
         : UrlNumbers.ParseReal(text) is { } value ? new(value, IsAlignment: false)
         : null;
 
-    public int Resolve(int length, int side) => (int)Math.Clamp(
-        Math.Round(IsAlignment ? (side - length) * Value : Value < 1 ? side * Value : Value), 0, side - 1);
+    public int Resolve(int length, int side)
+    {
+        var start = Value;
+        if (IsAlignment) start *= side - length;
+        else if (Value < 1) start *= side;
+        return (int)Math.Clamp(Math.Round(start), 0, side - 1);
+    }
 }
 
 /// <summary>The parameters of an imgix URL that determine the size of the result and the area that it shows.</summary>
@@ -106,8 +111,12 @@ internal sealed record ImgixLayout : ISourceLayout
     private bool HasFraction() => Width is > 0 and <= 1 || Height is > 0 and <= 1;
 
     // Without enlarging, the canvas of fillmax is larger than the image even if the URL sets only one side.
-    private bool NeedsBothSides() => Zoom > 1 || Minimum != default || Maximum != default
-        || (this is { Fit: Fit.Contain, Enlarges: false } && Width > 0 != Height > 0);
+    private bool NeedsBothSides()
+    {
+        if (Zoom > 1 || Minimum != default || Maximum != default) return true;
+        var hasOneSide = (Width > 0) != (Height > 0);
+        return hasOneSide && this is { Fit: Fit.Contain, Enlarges: false };
+    }
 
     private RequestedSize GetSize(int sourceWidth, int sourceHeight)
     {

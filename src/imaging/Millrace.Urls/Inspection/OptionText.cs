@@ -47,11 +47,13 @@ internal static partial class OptionText
         .Where(each => each.Values[0].Length > 0)
         .Select(each => $"{each.Label} {DescribeValue(each.Label, each.Values)}");
 
-    private static string DescribeValue(string label, string[] values) =>
-        Flags.Contains(label) ? DescribeFlag(values[0])
-        : label is "width" or "height" && values is ["0"] ? "automatic"
-        : label is "gravity" or "extend gravity" or "position" ? DescribePosition(values)
-        : string.Join(", ", values);
+    private static string DescribeValue(string label, string[] values) => label switch
+    {
+        _ when Flags.Contains(label) => DescribeFlag(values[0]),
+        "width" or "height" when values is ["0"] => "automatic",
+        "gravity" or "extend gravity" or "position" => DescribePosition(values),
+        _ => string.Join(", ", values),
+    };
 
     private static string DescribePosition(string[] values) => Positions.GetValueOrDefault(values[0], values[0])
         + (values.Length > 1 ? $" ({string.Join(", ", values[1..])})" : "");

@@ -63,12 +63,11 @@ internal static class ThumborGeometry
         decimal?[] edges =
             [.. text.Split(['x', ':'], 5).Select(edge => UrlNumbers.ParseDecimal(edge, 0, CoordinateMax))];
         // imagor also accepts a point.
-        if ((edges.Length == 2 ? [.. edges, .. edges] : edges) is not [{ } left, { } top, { } right, { } bottom]
-            || (edges.Length == 4 && (left >= right || top >= bottom)))
-        {
-            return false;
-        }
-
+        var isPoint = edges.Length == 2;
+        if (isPoint) edges = [.. edges, .. edges];
+        if (edges is not [{ } left, { } top, { } right, { } bottom]) return false;
+        var isEmpty = left >= right || top >= bottom;
+        if (isEmpty && !isPoint) return false;
         var boxes = draft.Layout.Focals.Boxes;
         draft.Layout = draft.Layout with { Focals = new([.. boxes, new(left, top, right, bottom)]) };
         return true;

@@ -94,7 +94,7 @@ internal sealed class IdentityEntryDto
         if (State is not { } state || !Enum.IsDefined((TenantState)state))
             return "A tenant entry has a state that this version does not support.";
         var (limits, extras) = (Limits?.ToLimits(), Extras?.ToExtras());
-        if (limits is null != Limits is null || extras is null != Extras is null)
+        if ((limits is null) != (Limits is null) || (extras is null) != (Extras is null))
             return "A tenant entry has invalid limits or settings.";
         return new TenantEntry
         {

@@ -51,12 +51,15 @@ internal sealed class TenantExtrasDto
     };
 
     /// <summary>Returns null if any field is invalid.</summary>
-    public TenantExtras? ToExtras() =>
-        ConvertAll<string, string>(Regions, name => RegionNames.IsValid(name) ? name : null) is { } regions
-        && ConvertAll(Dialects, dialect => dialect) is { } dialects && ToExtras(regions) is { } extras
-        && ConvertAll(Budgets, budget => budget.IsValid() ? budget : null) is { } budgets
-            ? extras with { Dialects = NullIfEmpty(dialects), Budgets = NullIfEmpty(budgets) }
-            : null;
+    public TenantExtras? ToExtras()
+    {
+        var regions = ConvertAll<string, string>(Regions, name => RegionNames.IsValid(name) ? name : null);
+        if (regions is null) return null;
+        if (ConvertAll(Dialects, dialect => dialect) is not { } dialects) return null;
+        if (ToExtras(regions) is not { } extras) return null;
+        if (ConvertAll(Budgets, budget => budget.IsValid() ? budget : null) is not { } budgets) return null;
+        return extras with { Dialects = NullIfEmpty(dialects), Budgets = NullIfEmpty(budgets) };
+    }
 
     private TenantExtras? ToExtras(List<string> regions)
     {

@@ -81,7 +81,7 @@ internal sealed class TransformOutcomeDto
 
     public TransformOutcome? ToOutcome()
     {
-        if (string.IsNullOrEmpty(Name) || Result is null == Failure is null) return null;
+        if (string.IsNullOrEmpty(Name) || (Result is null) == (Failure is null)) return null;
         if (Failure is not null)
             return new(Name, null, new JobFailure((ConversionFailure)Failure.Number, Failure.Reason ?? ""));
         return Result!.ToResult() is { } result ? new(Name, result, null) : null;

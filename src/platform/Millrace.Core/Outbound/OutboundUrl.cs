@@ -89,11 +89,14 @@ public static class OutboundUrl
     }
 
     // System.Uri must parse the same host and port as this class.
-    private static Uri? ParseIfConsistent(string text, (string Host, int Port) parts) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.UserInfo.Length == 0 && url.Port == parts.Port
-        && (url.GetAsciiHost() == parts.Host || $"[{url.GetAsciiHost()}]" == parts.Host)
-            ? url
-            : null;
+    private static Uri? ParseIfConsistent(string text, (string Host, int Port) parts)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url)) return null;
+        if (url.UserInfo.Length > 0 || url.Port != parts.Port) return null;
+        var host = url.GetAsciiHost();
+        var isSameHost = host == parts.Host || $"[{host}]" == parts.Host;
+        return isSameHost ? url : null;
+    }
 
     private static bool HasOnlyAllowedCharacters(string text)
     {

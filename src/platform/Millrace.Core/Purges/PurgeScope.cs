@@ -27,9 +27,10 @@ public sealed record PurgeScope(ulong Tenant, IReadOnlyList<ulong> Sources, ulon
     public static PurgeScope? Parse(string text)
     {
         if (text.Split('/') is not [var tenant, var tag, .. var sources]) return null;
-        return IsHash(tenant) && (tag.Length == 0 || IsHash(tag)) && sources.All(IsHash)
-            ? new(ParseHash(tenant), [.. sources.Select(ParseHash)], tag.Length == 0 ? null : ParseHash(tag))
-            : null;
+        if (!IsHash(tenant) || !sources.All(IsHash)) return null;
+        var hasTag = tag.Length > 0;
+        if (hasTag && !IsHash(tag)) return null;
+        return new(ParseHash(tenant), [.. sources.Select(ParseHash)], hasTag ? ParseHash(tag) : null);
     }
 
     /// <summary>Returns <c>TENANT/TAG/SOURCE/SOURCE…</c> in hexadecimal. The tag can be empty.</summary>

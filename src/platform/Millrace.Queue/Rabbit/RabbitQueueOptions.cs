@@ -195,7 +195,7 @@ public sealed record RabbitQueueOptions : IValidatableObject
                     $"Nodes: '{FormatWithoutCredentials(node)}' contains credentials. Use UserFile and PasswordFile.");
             }
         }
-        if (ClientCertificateFile is null != ClientKeyFile is null)
+        if ((ClientCertificateFile is null) != (ClientKeyFile is null))
             yield return new("ClientCertificateFile and ClientKeyFile must be set together.");
     }
 

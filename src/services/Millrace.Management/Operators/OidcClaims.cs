@@ -32,9 +32,12 @@ internal sealed class OidcClaims(JsonElement claims)
     private string? GetDisplayName() => GetText("name") ?? GetText("preferred_username") ?? GetText("email");
 
     // With many issuers, users can enter any address, so only a verified one identifies them.
-    private bool IsUser(string user) => user == Subject || user == GetText("oid")
-        || (user.Equals(GetText("email"), StringComparison.OrdinalIgnoreCase)
-            && bool.TryParse($"{FindClaim(claims, "email_verified")}", out var isVerified) && isVerified);
+    private bool IsUser(string user)
+    {
+        if (user == Subject || user == GetText("oid")) return true;
+        if (!user.Equals(GetText("email"), StringComparison.OrdinalIgnoreCase)) return false;
+        return bool.TryParse($"{FindClaim(claims, "email_verified")}", out var isVerified) && isVerified;
+    }
 
     private string? GetText(string name) =>
         GetValues(name) is [{ Length: > 0 and <= LengthMax } text] && !text.Any(char.IsControl) ? text : null;

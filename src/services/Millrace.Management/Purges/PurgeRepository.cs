@@ -188,9 +188,12 @@ internal sealed class PurgeRepository(
 
     // Returns the position of the oldest row to keep if there are too many rows, or null otherwise.
     private static async Task<long?> FindOldestKeptAsync(
-        IQueryable<PurgeRow> rows, int kept, CancellationToken cancellationToken) =>
-        await rows.OrderByDescending(row => row.Position).Select(row => row.Position).Skip(kept - 1).Take(2)
-            .ToListAsync(cancellationToken) is [var oldest, _] ? oldest : null;
+        IQueryable<PurgeRow> rows, int kept, CancellationToken cancellationToken)
+    {
+        var newestFirst = rows.OrderByDescending(row => row.Position).Select(row => row.Position);
+        var oldestKeptAndNext = await newestFirst.Skip(kept - 1).Take(2).ToListAsync(cancellationToken);
+        return oldestKeptAndNext is [var oldestKept, _] ? oldestKept : null;
+    }
 
     // The audit log still has the purges whose rows were replaced.
     private static async Task<bool> IsCoveredAsync(ManagementDb db, long position, CancellationToken cancellationToken)

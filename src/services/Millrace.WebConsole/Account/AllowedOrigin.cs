@@ -14,11 +14,11 @@ public static class AllowedOrigin
         text = text.Trim();
         if (!text.Contains("://", StringComparison.Ordinal)) text = "https://" + text;
         var prefix = text.Contains(Wildcard, StringComparison.Ordinal) ? "." : "";
-        return Uri.TryCreate(text.Replace(Wildcard, "://", StringComparison.Ordinal), UriKind.Absolute, out var url)
-            && url is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }
-            && url.HostNameType == UriHostNameType.Dns && url.GetAsciiHost() is { Length: > 0 } host
-            ? new() { Scheme = url.Scheme, Host = prefix + host, Port = url.IsDefaultPort ? null : url.Port }
-            : null;
+        var withoutWildcard = text.Replace(Wildcard, "://", StringComparison.Ordinal);
+        if (!Uri.TryCreate(withoutWildcard, UriKind.Absolute, out var url)) return null;
+        if (url is not { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }) return null;
+        if (url.HostNameType != UriHostNameType.Dns || url.GetAsciiHost() is not { Length: > 0 } host) return null;
+        return new() { Scheme = url.Scheme, Host = prefix + host, Port = url.IsDefaultPort ? null : url.Port };
     }
 
     public static string Describe(this SourceForm source) => string.Create(

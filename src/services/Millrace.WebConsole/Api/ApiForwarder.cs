@@ -124,11 +124,13 @@ internal sealed class ApiForwarder(
         || response.Content.Headers.ContentType?.MediaType?.Split('/') is ["image", _] or [_, "problem+json"];
 
     // A job's results are in the region that accepted the job.
-    private static Uri? FindOtherRegion(HttpResponseMessage response, Uri url) =>
-        response is { StatusCode: HttpStatusCode.TemporaryRedirect, Headers.Location: { IsAbsoluteUri: true } location }
-        && response.Headers.Contains("Millrace-Region") && (location.Scheme == "https" || location.Scheme == url.Scheme)
-            ? location
-            : null;
+    private static Uri? FindOtherRegion(HttpResponseMessage response, Uri url)
+    {
+        if (response.StatusCode != HttpStatusCode.TemporaryRedirect) return null;
+        if (response.Headers.Location is not { IsAbsoluteUri: true } location) return null;
+        if (!response.Headers.Contains("Millrace-Region")) return null;
+        return location.Scheme == "https" || location.Scheme == url.Scheme ? location : null;
+    }
 
     private static string GetRawPath(HttpContext context, string prefix)
     {

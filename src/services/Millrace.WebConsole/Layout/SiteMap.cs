@@ -68,12 +68,16 @@ internal static class SiteMap
         new Dictionary<string, string?> { ["next"] = next.Length > 0 ? next : null, ["notice"] = notice });
 
     /// <summary>Returns the requested page if it is for this kind of user, and otherwise the home page.</summary>
-    public static string GetDestination(string? next, bool isOperator) =>
-        next is not null && !next.AsSpan().ContainsAnyExceptInRange('!', '~')
-        && next.Split('?')[0] is var path && !Uri.UnescapeDataString(path).AsSpan().ContainsAny('.', '\\')
-        && FindEntry(new PathString("/" + path))?.IsForOperators == isOperator
-            ? next
-            : GetHome(isOperator);
+    public static string GetDestination(string? next, bool isOperator)
+    {
+        var home = GetHome(isOperator);
+        if (next is null || next.AsSpan().ContainsAnyExceptInRange('!', '~')) return home;
+        var path = next.Split('?')[0];
+        var canLeaveConsole = Uri.UnescapeDataString(path).AsSpan().ContainsAny('.', '\\');
+        if (canLeaveConsole) return home;
+        var entry = FindEntry(new PathString("/" + path));
+        return entry?.IsForOperators == isOperator ? next : home;
+    }
 
     public static string GetHome(bool isOperator) => Menu.First(entry => entry.IsForOperators == isOperator).Path;
 

@@ -43,8 +43,11 @@ internal sealed class LibraryHistory
     public LibraryView Last { get; set; } = new();
 
     /// <summary>Returns the last view if it can contain an original, and otherwise the original's folder.</summary>
-    public LibraryView GetViewWith(string path) => Last.Folder == OriginalPaths.GetParent(path)
-        || (Last.Search.Length > 0 && path.StartsWith(Last.Folder, StringComparison.Ordinal))
-            ? Last
-            : Last.Open(OriginalPaths.GetParent(path));
+    public LibraryView GetViewWith(string path)
+    {
+        var folder = OriginalPaths.GetParent(path);
+        if (Last.Folder == folder) return Last;
+        var isInSearch = Last.Search.Length > 0 && path.StartsWith(Last.Folder, StringComparison.Ordinal);
+        return isInSearch ? Last : Last.Open(folder);
+    }
 }

@@ -60,11 +60,12 @@ internal sealed class EdgeConnector : IDisposable
     /// Parses an edge address. Returns null if it is not an HTTP or HTTPS URL, or if TLS is required and the URL uses
     /// HTTP.
     /// </summary>
-    public Uri? ParseAddress(string source) =>
-        _addresses.Get(source) is { } address
-        && (address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && !RequiresTls))
-            ? address
-            : null;
+    public Uri? ParseAddress(string source)
+    {
+        if (_addresses.Get(source) is not { } address) return null;
+        if (address.Scheme == Uri.UriSchemeHttps) return address;
+        return address.Scheme == Uri.UriSchemeHttp && !RequiresTls ? address : null;
+    }
 
     /// <summary>Sends a request and returns as soon as the response headers arrive.</summary>
     /// <exception cref="HttpRequestException">The edge is unreachable or closed the connection.</exception>

@@ -42,7 +42,8 @@ internal sealed class JobConversion(
             return JobAttemptResult.FromFailure(ConversionFailure.QueueFull);
         using var source = await bytes.ReadAsync(job.Record.Source, wait);
         using var watermark = job.Record.Watermark is { } mark ? await bytes.ReadAsync(mark, wait) : null;
-        if (source is null || watermark is null != job.Record.Watermark is null) return CreateSourceGoneResult(job);
+        var isWatermarkGone = watermark is null && job.Record.Watermark is not null;
+        if (source is null || isWatermarkGone) return CreateSourceGoneResult(job);
         return await ConvertAsync(job, new Sources(source, job.Record.Source.Header, watermark), first, permit, wait);
     }
 

@@ -25,9 +25,9 @@ internal sealed record PoisonStatus(
     /// The round of a strike against the request. The retry after a lost worker or a killed kernel follows that event,
     /// although a hang in the interrupted attempt may be recorded later.
     /// </summary>
-    public int RequestRound => Verdict != PoisonVerdict.Clear && (Suspect.IsFlagged || Image.Active.Count > 0)
-        ? Math.Max(2, Request.NextRound)
-        : Request.NextRound;
+    public int RequestRound => FollowsInterruption ? Math.Max(2, Request.NextRound) : Request.NextRound;
+
+    private bool FollowsInterruption => Verdict != PoisonVerdict.Clear && (Suspect.IsFlagged || Image.Active.Count > 0);
 
     /// <summary>Returns the outcome for an image that must not reach a kernel.</summary>
     public ConversionOutcome GetRejection() => Verdict == PoisonVerdict.Quarantined

@@ -68,8 +68,10 @@ internal sealed record PoisonSuspect(
     /// An external kill is not counted. Neither is an expensive request that exceeded a time or memory limit, because
     /// legitimate images can do that too.
     /// </summary>
-    public WorkKind GetChargedWorkKind(KernelTermination death, ConversionRequest request) =>
-        death.IsExternalKill || (death.IsAtLimit && !RequestSize.IsBrief(request))
-            ? WorkKind.None
-            : Work ?? WorkKind.None;
+    public WorkKind GetChargedWorkKind(KernelTermination death, ConversionRequest request)
+    {
+        if (death.IsExternalKill) return WorkKind.None;
+        if (death.IsAtLimit && !RequestSize.IsBrief(request)) return WorkKind.None;
+        return Work ?? WorkKind.None;
+    }
 }

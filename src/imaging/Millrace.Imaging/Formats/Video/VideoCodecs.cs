@@ -31,7 +31,13 @@ public static class VideoCodecs
     /// <param name="transfer">The code point of ITU-T H.273, or 0 if there is none.</param>
     /// <param name="avc">The configuration record of H.264, or an empty span. The other two are alike.</param>
     internal static bool MayBeHdr(
-        long transfer, ReadOnlySpan<byte> avc, ReadOnlySpan<byte> hevc, ReadOnlySpan<byte> av1) => transfer is 0 or 2
-        ? avc is [_, >= 110, ..] || (hevc.Length > 17 && (hevc[17] & 7) > 0) || (av1.Length > 2 && (av1[2] & 0x40) > 0)
-        : ColorDescription.FromCodePoints(primaries: 1, (int)transfer) is { IsHdr: true };
+        long transfer, ReadOnlySpan<byte> avc, ReadOnlySpan<byte> hevc, ReadOnlySpan<byte> av1)
+    {
+        var isTagged = transfer is not (0 or 2);
+        if (isTagged) return ColorDescription.FromCodePoints(primaries: 1, (int)transfer) is { IsHdr: true };
+        var isDeepAvc = avc is [_, >= 110, ..];
+        var isDeepHevc = hevc.Length > 17 && (hevc[17] & 7) > 0;
+        var isDeepAv1 = av1.Length > 2 && (av1[2] & 0x40) > 0;
+        return isDeepAvc || isDeepHevc || isDeepAv1;
+    }
 }

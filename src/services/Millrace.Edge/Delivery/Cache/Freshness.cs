@@ -80,8 +80,10 @@ internal readonly record struct CacheDecision(
     }
 
     /// <summary>Requires a revalidation, unless the source was last checked for this stamp or is down.</summary>
-    public CacheDecision ForStamp(string? stamp, KnownSource? latest) =>
-        stamp is null || latest is { IsUnavailable: true } || (IsCurrent && latest?.Stamp == stamp)
-            ? this
-            : this with { Action = CacheAction.Revalidate };
+    public CacheDecision ForStamp(string? stamp, KnownSource? latest)
+    {
+        if (stamp is null || latest is { IsUnavailable: true }) return this;
+        var isCheckedForStamp = IsCurrent && latest?.Stamp == stamp;
+        return isCheckedForStamp ? this : this with { Action = CacheAction.Revalidate };
+    }
 }
