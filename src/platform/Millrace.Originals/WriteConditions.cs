@@ -43,14 +43,14 @@ public sealed record WriteConditions
     public static bool Matches(IReadOnlyList<string> tags, StoredOriginal? original) =>
         original is not null && (tags.Contains(Any) || tags.Contains(original.ETag));
 
-    /// <param name="wanted">The new original, or null for a deletion.</param>
+    /// <param name="proposed">The new original, or null for a deletion.</param>
     /// <param name="storedBytes">The size of all of the tenant's originals before the write.</param>
-    internal WriteResult Evaluate(StoredOriginal? current, StoredOriginal? wanted, long storedBytes)
+    internal WriteResult Evaluate(StoredOriginal? current, StoredOriginal? proposed, long storedBytes)
     {
-        var status = wanted is not null && current?.IsResultOf(wanted.Request, wanted.Sha256) == true
+        var status = proposed is not null && current?.IsResultOf(proposed.Request, proposed.Sha256) == true
             ? WriteStatus.Repeated
-            : GetStatus(current, wanted, storedBytes);
-        return new(status, current, status == WriteStatus.Written ? wanted : current, storedBytes);
+            : GetStatus(current, proposed, storedBytes);
+        return new(status, current, status == WriteStatus.Written ? proposed : current, storedBytes);
     }
 
     internal WriteResult EvaluateFocalPoint(StoredOriginal? current, FocalPoint? point, long storedBytes)
@@ -61,11 +61,11 @@ public sealed record WriteConditions
         return new(status, current, current.WithFocalPoint(point), storedBytes);
     }
 
-    private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? wanted, long storedBytes)
+    private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? proposed, long storedBytes)
     {
         if (!AreMet(current)) return WriteStatus.PreconditionFailed;
-        if (wanted is null) return current is null ? WriteStatus.NotFound : WriteStatus.Written;
-        var addedBytes = wanted.Bytes - (current?.Bytes ?? 0);
+        if (proposed is null) return current is null ? WriteStatus.NotFound : WriteStatus.Written;
+        var addedBytes = proposed.Bytes - (current?.Bytes ?? 0);
         return Fits(addedBytes, storedBytes) ? WriteStatus.Written : WriteStatus.LimitExceeded;
     }
 

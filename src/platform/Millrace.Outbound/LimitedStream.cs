@@ -26,8 +26,8 @@ internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
         Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         // Request one byte beyond the limit, to distinguish a body of exactly the limit from a longer one.
-        var wanted = (int)Math.Min(buffer.Length, bytesMax - _read + 1);
-        return CountBytes(await inner.ReadAsync(buffer[..wanted], cancellationToken));
+        var count = (int)Math.Min(buffer.Length, bytesMax - _read + 1);
+        return CountBytes(await inner.ReadAsync(buffer[..count], cancellationToken));
     }
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>

@@ -202,11 +202,11 @@ public abstract class GroupCommitWriter : IAsyncDisposable
         return _fault;
     }
 
-    private void SetSynchronousMode(bool isWanted)
+    private void SetSynchronousMode(bool syncs)
     {
-        if (_isSyncing == isWanted) return;
-        _connection.Execute(isWanted ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
-        _isSyncing = isWanted;
+        if (_isSyncing == syncs) return;
+        _connection.Execute(syncs ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+        _isSyncing = syncs;
     }
 
     // Runs a best-effort recovery statement.

@@ -30,8 +30,8 @@ public static class RateHeaders
     /// </summary>
     public static void SetRetryAfter(IHeaderDictionary headers, TimeSpan wait)
     {
-        var told = headers[Remaining].ToString();
-        var window = told.Length == 0 ? "0" : told[(told.LastIndexOf('=') + 1)..];
+        var current = headers[Remaining].ToString();
+        var window = current.Length == 0 ? "0" : current[(current.LastIndexOf('=') + 1)..];
         headers.RetryAfter = Math.Max((long)wait.TotalSeconds, long.Parse(window, CultureInfo.InvariantCulture))
             .ToString(CultureInfo.InvariantCulture);
     }

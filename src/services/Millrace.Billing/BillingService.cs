@@ -76,15 +76,15 @@ public sealed class BillingService(
         string recorder, long epoch, string? range, string reason, string operatorName,
         CancellationToken cancellationToken)
     {
-        SequenceRange? wanted = null;
+        SequenceRange? lostRange = null;
         if (range is not null)
         {
             if (!LossDeclaration.TryParseRange(range, out var read))
                 return new([], [$"'{range}' is not a valid sequence range. Use FROM-TO, for example 101-120."]);
-            wanted = read;
+            lostRange = read;
         }
         var (lost, refusal) = await new LossDeclarer(store, Sealer, time).RunAsync(
-            new LossDeclaration(recorder, epoch, wanted, reason, operatorName), cancellationToken);
+            new LossDeclaration(recorder, epoch, lostRange, reason, operatorName), cancellationToken);
         BillingReport report = lost is null ? new([], [refusal!]) : new([FormatLoss(lost)], []);
         return range is null ? await EndInLedgerAsync(new(recorder, epoch), report, cancellationToken) : report;
     }
@@ -182,11 +182,11 @@ public sealed class BillingService(
     }
 
     /// <summary>Verifies the hashes of all archive manifests and volumes.</summary>
-    public async Task<BillingReport> VerifyAsync(Action<string>? told, CancellationToken cancellationToken)
+    public async Task<BillingReport> VerifyAsync(Action<string>? onDay, CancellationToken cancellationToken)
     {
         if (cold is null) return CreateNoColdStoreReport();
         var reading = new ArchiveReader(store, cold);
-        var faults = await reading.VerifyAsync(told, cancellationToken);
+        var faults = await reading.VerifyAsync(onDay, cancellationToken);
         return new([$"{faults.Count} errors"], faults);
     }
 

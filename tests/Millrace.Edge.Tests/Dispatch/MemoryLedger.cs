@@ -23,14 +23,14 @@ internal sealed class MemoryLedger : IPoisonLedger
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    public Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         if (Broken is not null) throw Broken;
-        if (happened is PoisonEvent.Released released) ReleasedBy = released.OperatorName;
-        lock (_lock) _state = _state.Apply(happened);
+        if (poisonEvent is PoisonEvent.Released released) ReleasedBy = released.OperatorName;
+        lock (_lock) _state = _state.Apply(poisonEvent);
         Changed?.Invoke();
         if (LagReason is not null) throw new TimeoutException(LagReason);
-        return Task.FromResult(_state.GetVerdictForEvent(happened, Now));
+        return Task.FromResult(_state.GetVerdictForEvent(poisonEvent, Now));
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>

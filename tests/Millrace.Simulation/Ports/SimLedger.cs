@@ -68,24 +68,24 @@ internal sealed class SimLedger : IPoisonLedger
 
     public int CountStrikes(Fingerprint fingerprint) => GetHistory(fingerprint).Active.Count;
 
-    public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public async Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
-        _process.Log($"reports {happened.Subject.ContentHash[..6]}: {Describe(happened)}");
-        var isLost = happened is PoisonEvent.Struck ? PlantedBug.StrikeLost : PlantedBug.AcquittalLost;
+        _process.Log($"reports {poisonEvent.Subject.ContentHash[..6]}: {Describe(poisonEvent)}");
+        var isLost = poisonEvent is PoisonEvent.Struck ? PlantedBug.StrikeLost : PlantedBug.AcquittalLost;
         if (_bug == isLost) return PoisonVerdict.Suspect;
-        if (_bug == PlantedBug.LossIsEvidence && happened is PoisonEvent.Struck { Strike: var strike })
-            happened = new PoisonEvent.Struck(strike with { Attempt = null });
-        while (!await TryAppendAsync(happened, cancellationToken))
+        if (_bug == PlantedBug.LossIsEvidence && poisonEvent is PoisonEvent.Struck { Strike: var strike })
+            poisonEvent = new PoisonEvent.Struck(strike with { Attempt = null });
+        while (!await TryAppendAsync(poisonEvent, cancellationToken))
             await Task.Delay(RetryDelay, _process.Time, cancellationToken);
 
         // As with the real stream, an event counts as stored once the log has been read up to that event.
         var prefix = _log.Events.Select(text => PoisonEventSerializer.Read(text).Value!)
-            .TakeWhile(each => each.EventId != happened.EventId).Append(happened).ToList();
+            .TakeWhile(each => each.EventId != poisonEvent.EventId).Append(poisonEvent).ToList();
         _state = prefix.Aggregate(_state, (state, each) => state.Apply(each));
         Changed?.Invoke();
-        return prefix.Where(each => each.Subject == happened.Subject)
+        return prefix.Where(each => each.Subject == poisonEvent.Subject)
             .Aggregate(_empty, (state, each) => state.Apply(each))
-            .GetVerdictForEvent(happened, _process.Time.GetUtcNow());
+            .GetVerdictForEvent(poisonEvent, _process.Time.GetUtcNow());
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
@@ -104,13 +104,13 @@ internal sealed class SimLedger : IPoisonLedger
         _process.After(_network.Faults.Delay(), Read);
     }
 
-    private async Task<bool> TryAppendAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    private async Task<bool> TryAppendAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         try
         {
             return await _network.CallAsync(
                 _process, _log.Process, "append poison event",
-                () => _log.AppendAsync(PoisonEventSerializer.Write(happened)), ConfirmTimeout,
+                () => _log.AppendAsync(PoisonEventSerializer.Write(poisonEvent)), ConfirmTimeout,
                 cancellationToken);
         }
         catch (IOException)
@@ -119,8 +119,8 @@ internal sealed class SimLedger : IPoisonLedger
         }
     }
 
-    private static string Describe(PoisonEvent happened) =>
-        happened is PoisonEvent.Struck { Strike: var strike } ? $"strike ({strike.Cause})" : "acquittal";
+    private static string Describe(PoisonEvent poisonEvent) =>
+        poisonEvent is PoisonEvent.Struck { Strike: var strike } ? $"strike ({strike.Cause})" : "acquittal";
 
     private void Read()
     {

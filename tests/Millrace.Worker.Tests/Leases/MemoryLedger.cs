@@ -32,23 +32,23 @@ internal sealed class MemoryLedger : IPoisonLedger
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    public Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         if (WriteError is not null) throw WriteError;
         PoisonState state;
-        lock (_lock) _state = state = _state.Apply(happened);
+        lock (_lock) _state = state = _state.Apply(poisonEvent);
         Changed?.Invoke();
-        if (happened is PoisonEvent.Acquitted { StrikeId: var lifted })
+        if (poisonEvent is PoisonEvent.Acquitted { StrikeId: var lifted })
         {
             Acquitted.Enqueue(lifted);
             OnAcquitted?.Invoke(lifted);
         }
-        if (happened is PoisonEvent.Struck { Strike: var strike })
+        if (poisonEvent is PoisonEvent.Struck { Strike: var strike })
         {
             Strikes.Enqueue(strike);
             OnStrike?.Invoke(strike);
         }
-        return Task.FromResult(state.GetVerdictForEvent(happened, Now));
+        return Task.FromResult(state.GetVerdictForEvent(poisonEvent, Now));
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work)

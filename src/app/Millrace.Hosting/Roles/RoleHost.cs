@@ -23,12 +23,12 @@ internal static partial class RoleHost
     /// <param name="builder">A builder with all of the role's services.</param>
     /// <param name="map">Maps the role's endpoints.</param>
     /// <param name="greeting">Builds the ready message for stdout from the first listen URL.</param>
-    /// <param name="told">A newly generated secret that the ready message shows, if any.</param>
+    /// <param name="firstSecret">A newly generated secret that the ready message shows, if any.</param>
     /// <param name="isOpen">Whether the role accepts requests without API keys.</param>
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public static async Task<int> RunAsync(
         WebApplicationBuilder builder, Action<WebApplication> map, Func<WebApplication, string, string> greeting,
-        CancellationToken cancellationToken, FirstSecret? told = null, bool isOpen = false)
+        CancellationToken cancellationToken, FirstSecret? firstSecret = null, bool isOpen = false)
     {
         ServerDefaults.Apply(builder, isOpen);
         Proxies.Add(builder);
@@ -58,7 +58,7 @@ internal static partial class RoleHost
         await StartAsync(app, cancellationToken);
         supervisor.NotifyReady();
         Console.Out.WriteLine(greeting(app, GetListenUrls(app).First()));
-        told?.MarkShown();
+        firstSecret?.MarkShown();
         await app.WaitForShutdownAsync(cancellationToken);
         return ExitCode.Done;
     }

@@ -21,7 +21,7 @@ internal sealed class BackupContents(string data, string backup, Dictionary<stri
     public string? FindHash(string name) => _hashes.GetValueOrDefault(name);
 
     /// <summary>Returns whether the backup lacks a file, and this run has not tried to copy it.</summary>
-    public bool IsWanted(string name) => !_hashes.ContainsKey(name) && !_attempts.ContainsKey(name);
+    public bool NeedsCopy(string name) => !_hashes.ContainsKey(name) && !_attempts.ContainsKey(name);
 
     public void Copy(string name)
     {

@@ -123,21 +123,21 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
     {
         for (var pass = 0; pass < PassesMax; pass++)
         {
-            List<string> wanted;
+            List<string> uncopied;
             if (DataSnapshot.HasStore(data)) BackupLineage.Stamp(data);
             using (var snapshot = new DataSnapshot(data))
             {
                 if (!snapshot.TryTake()) continue;
-                wanted = snapshot.ListContents().FindAll(contents.IsWanted);
-                if (wanted.Count <= FinalFilesMax)
+                uncopied = snapshot.ListContents().FindAll(contents.NeedsCopy);
+                if (uncopied.Count <= FinalFilesMax)
                 {
-                    await CopyFilesAsync(contents, wanted);
-                    if (wanted.Exists(file => contents.FindHash(file) is null)) continue;
+                    await CopyFilesAsync(contents, uncopied);
+                    if (uncopied.Exists(file => contents.FindHash(file) is null)) continue;
                     return snapshot.CopyTo(Path.Combine(backup, name))
                         .ToDictionary(file => $"{name}/{file.Key}", file => file.Value);
                 }
             }
-            await CopyFilesAsync(contents, wanted);
+            await CopyFilesAsync(contents, uncopied);
         }
         throw new IOException("Files change faster than they can be copied. Use a faster disk, or stop the server.");
     }

@@ -29,7 +29,7 @@ internal sealed class ClockDiagnostics(TimeProvider time) : IDisposable
         {
             using var answer = await _client.GetAsync(
                 new Uri(address, "/"), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return answer.Headers.Date is { } told ? Evaluate($"clock of {name}", told - time.GetUtcNow()) : null;
+            return answer.Headers.Date is { } date ? Evaluate($"clock of {name}", date - time.GetUtcNow()) : null;
         }
         catch (Exception exception) when (exception is HttpRequestException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))

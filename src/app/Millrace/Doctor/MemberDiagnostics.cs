@@ -36,8 +36,8 @@ internal sealed class MemberDiagnostics : IDisposable
             var seen = $"{service.GetProperty("role")} {service.GetProperty("version")}";
             if (!ready.IsSuccessStatusCode) return Finding.Error(part, $"{seen} is not ready: {reason}");
             if (GetError(service) is { } error) return Finding.Error(part, $"{seen} {error}");
-            if (ready.Headers.Date is { } told
-                && ClockDiagnostics.Evaluate(part, told - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
+            if (ready.Headers.Date is { } remoteTime
+                && ClockDiagnostics.Evaluate(part, remoteTime - _time.GetUtcNow()) is { Grade: Grade.Bad } off)
             {
                 return off;
             }
@@ -85,9 +85,9 @@ internal sealed class MemberDiagnostics : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    private string? GetClockWarning(DateTimeOffset? told)
+    private string? GetClockWarning(DateTimeOffset? remoteTime)
     {
-        if (told is not { } theirs) return null;
+        if (remoteTime is not { } theirs) return null;
         var off = (theirs - _time.GetUtcNow()).Duration();
         return off > WarningSkew
             ? string.Create(CultureInfo.InvariantCulture, $"its clock is off by {off.TotalSeconds:0} s")

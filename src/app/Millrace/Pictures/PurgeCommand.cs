@@ -110,9 +110,9 @@ internal static class PurgeCommand
     private static async Task<int> PurgeEdgesAsync(
         ParseResult parsed, string tenant, CancellationToken cancellationToken)
     {
-        var wanted = "";
-        if (parsed.GetValue(Source) is { } source) wanted += "&source=" + Uri.EscapeDataString(source);
-        if (parsed.GetValue(Tag) is { } tag) wanted += "&tag=" + Uri.EscapeDataString(tag);
+        var query = "";
+        if (parsed.GetValue(Source) is { } source) query += "&source=" + Uri.EscapeDataString(source);
+        if (parsed.GetValue(Tag) is { } tag) query += "&tag=" + Uri.EscapeDataString(tag);
         var (data, secret) = (parsed.GetValue(Data), parsed.GetValue(SecretFile));
         var edges = parsed.GetValue(Edges) ?? [];
         List<TargetServer> asked = edges.Length == 0
@@ -122,7 +122,7 @@ internal static class PurgeCommand
         foreach (var server in asked)
         {
             var code = await EdgeOperations.RunAsync(
-                server, edge => edge.PurgeAsync(tenant, wanted, parsed.GetRequiredValue(Operator), cancellationToken));
+                server, edge => edge.PurgeAsync(tenant, query, parsed.GetRequiredValue(Operator), cancellationToken));
             if (code != ExitCode.Done) end = code;
         }
         return end;

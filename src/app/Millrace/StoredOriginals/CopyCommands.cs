@@ -66,12 +66,13 @@ internal static class CopyCommands
         try
         {
             return (moves
-                ? await call.Patient.MoveAsync(pair.From.Path, pair.To, overwrite, cancel)
-                : await call.Patient.CopyAsync(pair.From.Path, pair.To, new() { Overwrite = overwrite }, cancel)).Bytes;
+                ? await call.Retrying.MoveAsync(pair.From.Path, pair.To, overwrite, cancel)
+                : await call.Retrying.CopyAsync(pair.From.Path, pair.To, new() { Overwrite = overwrite }, cancel))
+                    .Bytes;
         }
         catch (MillraceException exception) when (exception.Code == "precondition-failed" && !overwrite)
         {
-            return !moves && IsCopy(await call.Patient.FindAsync(pair.To, cancel), pair.From)
+            return !moves && IsCopy(await call.Retrying.FindAsync(pair.To, cancel), pair.From)
                 ? null
                 : throw new InvalidDataException($"'{pair.To}' already exists. To replace it, add --overwrite.");
         }

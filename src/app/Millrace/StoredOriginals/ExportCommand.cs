@@ -55,7 +55,7 @@ internal static class ExportCommand
         if (item.Error is { } error) throw new InvalidDataException(error);
         target.NoteWrite(file);
         if (call.PrintIfDryRun("download", original.Path)) return original.Bytes;
-        var bytes = await call.Patient.DownloadAsync(original.Path, cancel);
+        var bytes = await call.Retrying.DownloadAsync(original.Path, cancel);
         if (SyncRun.Hash(bytes) != original.Sha256)
             throw new InvalidDataException("The original changed during the export. Run the export again.");
         await ImageFile.WriteAsync(file, bytes, cancel);

@@ -135,7 +135,7 @@ internal sealed class ImportCommand(
         async Task PutAsync()
         {
             using var image = new MemoryStream(bytes);
-            if ((await call.Patient.UploadAsync(path, image, options, cancel)).Sha256 != hash)
+            if ((await call.Retrying.UploadAsync(path, image, options, cancel)).Sha256 != hash)
                 throw new InvalidDataException("The server stored other bytes than those sent. Import the file again.");
         }
     }
@@ -151,7 +151,7 @@ internal sealed class ImportCommand(
     {
         try
         {
-            await RetireAsync(path, () => call.Patient.DeleteAsync(path, cancel));
+            await RetireAsync(path, () => call.Retrying.DeleteAsync(path, cancel));
         }
         catch (MillraceException exception) when (exception.Code == "original-not-found")
         {

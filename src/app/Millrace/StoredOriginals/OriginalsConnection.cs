@@ -63,7 +63,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
         RoleOptions.Integer("--concurrency", "Number of files to transfer at the same time.", 8, 1, 64);
 
     /// <summary>The same client, but it outlasts a restart of the server and waits out the rate limit.</summary>
-    public required OriginalsClient Patient { get; init; }
+    public required OriginalsClient Retrying { get; init; }
 
     public required Uri Address { get; init; }
 
@@ -120,15 +120,18 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
         if (key is not null && tenant is not null)
             Console.Error.WriteLine($"millrace: warning: a server with API keys ignores {Tenant.Name}.");
         using var server = new ServerConnection(new() { BaseUrl = url, ApiKey = key }, ResponseTimeout, tenant);
-        using var patient = new ServerConnection(
+        using var retrying = new ServerConnection(
             new() { BaseUrl = url, ApiKey = key, MaxRetries = int.MaxValue, RetryTimeout = RetryTimeout },
             ResponseTimeout, tenant);
         return await server.GuardAsync("the Millrace server", async () =>
         {
             try
             {
-                return await action(
-                    new(server.Client.Originals, parsed, cancel) { Patient = patient.Client.Originals, Address = url });
+                return await action(new(server.Client.Originals, parsed, cancel)
+                {
+                    Retrying = retrying.Client.Originals,
+                    Address = url,
+                });
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
             {

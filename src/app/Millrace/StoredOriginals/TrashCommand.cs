@@ -67,7 +67,7 @@ internal static class TrashCommand
             return ExitCode.Done;
         }
         await ConfirmLossAsync(call, filter);
-        var deleted = await call.Patient.Trash.EmptyAsync(filter, call.Cancel);
+        var deleted = await call.Retrying.Trash.EmptyAsync(filter, call.Cancel);
         Console.Out.WriteLine($"Permanently deleted {deleted} entries of the trash.");
         return ExitCode.Done;
     }

@@ -67,7 +67,7 @@ internal static class TrashRestoreCommand
         }
         try
         {
-            await call.Patient.Trash.RestoreAsync(entry.Id, target, overwrite, call.Cancel);
+            await call.Retrying.Trash.RestoreAsync(entry.Id, target, overwrite, call.Cancel);
         }
         catch (MillraceException exception) when (exception.Code == Conflict)
         {
@@ -98,7 +98,7 @@ internal static class TrashRestoreCommand
         if (overwrite && filter.Since is null)
             throw new UsageException("--overwrite needs --since, the time to which the originals return.");
         if (call.IsDryRun) return await PreviewAllAsync(call, filter, overwrite);
-        var result = await call.Patient.Trash.RestoreAllAsync(filter, overwrite, call.Cancel);
+        var result = await call.Retrying.Trash.RestoreAllAsync(filter, overwrite, call.Cancel);
         foreach (var entry in result.Skipped)
             Console.Error.WriteLine($"{entry.Path ?? $"Entry {entry.Id}"}: {Describe(entry.Code, filter)}");
         Console.Out.WriteLine(Summarize(result));

@@ -75,9 +75,9 @@ internal static class DialectsCommand
 
     private static void Remove(JsonObject setting, ParseResult parsed)
     {
-        var (list, wanted) = (setting[Field]!.AsArray(), Identify(SetFields([], Identity, parsed)));
-        if (list.RemoveAll(each => Identify(each) == wanted) == 0)
-            throw RequestRejectedException.NotListed(wanted, list.Select(Identify));
+        var (list, target) = (setting[Field]!.AsArray(), Identify(SetFields([], Identity, parsed)));
+        if (list.RemoveAll(each => Identify(each) == target) == 0)
+            throw RequestRejectedException.NotListed(target, list.Select(Identify));
     }
 
     // Returns the command-line text that selects an entry.

@@ -32,5 +32,5 @@ internal sealed class Screen : IDisposable
     public void Dispose() => _terminal.Write(Leave);
 
     // Some terminals do not report their size.
-    private static int Size(int told) => told > 0 ? told : int.MaxValue;
+    private static int Size(int reported) => reported > 0 ? reported : int.MaxValue;
 }

@@ -198,17 +198,17 @@ internal static class Export
             : new ExportTarget(
                 client, form, arguments.RetryTimeout, TimeProvider.System,
                 new Jitter(new Random(RandomNumberGenerator.GetInt32(int.MaxValue))));
-        var told = 0L;
+        var exported = 0L;
         await foreach (var row in rows)
         {
             if (form.Serialize(row) is not { } line) continue;
             if (target is null) await Console.Out.WriteLineAsync(line.AsMemory(), cancellationToken);
             else await target.AddAsync(line, cancellationToken);
-            told++;
+            exported++;
         }
         if (target is not null) await target.FlushAsync(cancellationToken);
         await Console.Error.WriteLineAsync(
-            string.Create(CultureInfo.InvariantCulture, $"millrace: {told} events were exported.").AsMemory(),
+            string.Create(CultureInfo.InvariantCulture, $"millrace: {exported} events were exported.").AsMemory(),
             cancellationToken);
         if (unknown.Count == 0) return ExitCode.Done;
         RoleHost.Fail([.. unknown.Select(tenant => $"--customers: Skipped tenant '{tenant}', which is not listed.")]);

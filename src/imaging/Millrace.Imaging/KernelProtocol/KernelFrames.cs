@@ -178,7 +178,7 @@ public readonly record struct KernelReplyHeader(
         var isImage = header.Sequence != 0 && header.Failure == 0;
         if (!lengths || !Enum.IsDefined(header.Format)) return false;
         if (header.Source is not null && !Enum.IsDefined(header.Source.Format)) return false;
-        if (!isImage) return header.ImageBytes <= 0;
+        if (!isImage) return header.ImageBytes == 0;
         return header is { ImageBytes: > 0, Width: > 0, Height: > 0, Frames: > 0, Source: not null };
     }
 }

@@ -107,10 +107,10 @@ public static class Geometry
     {
         var (left, roomWidth) = GetAvailableRange(mark.Gravity.X, mark, width);
         var (top, roomHeight) = GetAvailableRange(mark.Gravity.Y, mark, height);
-        var wanted = mark.ScalePercent > 0 ? Math.Max(1, ScaleLength(width, mark.ScalePercent, 100)) : markWidth;
+        var boxWidth = mark.ScalePercent > 0 ? Math.Max(1, ScaleLength(width, mark.ScalePercent, 100)) : markWidth;
         var fitting = new Transform
         {
-            Width = Math.Min(wanted, roomWidth),
+            Width = Math.Min(boxWidth, roomWidth),
             Height = roomHeight,
             Enlarge = mark.ScalePercent > 0,
         };
@@ -143,15 +143,15 @@ public static class Geometry
     private static (int Width, int Height) AdjustToRatio(
         CropRatio ratio, int width, int height, int widthMax, int heightMax)
     {
-        var wanted = (double)ratio.Value;
+        var target = (double)ratio.Value;
         if (ratio.Grows)
         {
             // Expand the area to the aspect ratio, then clip it to the image.
             (width, height) =
-                (Math.Max(width, RoundDimension(height * wanted)), Math.Max(height, RoundDimension(width / wanted)));
+                (Math.Max(width, RoundDimension(height * target)), Math.Max(height, RoundDimension(width / target)));
             (width, height) = (Math.Min(width, widthMax), Math.Min(height, heightMax));
         }
-        return (Math.Min(width, RoundDimension(height * wanted)), Math.Min(height, RoundDimension(width / wanted)));
+        return (Math.Min(width, RoundDimension(height * target)), Math.Min(height, RoundDimension(width / target)));
     }
 
     private static int RoundDimension(double length) =>

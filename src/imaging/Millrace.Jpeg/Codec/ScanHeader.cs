@@ -27,9 +27,9 @@ internal sealed record ScanHeader(Component[] Components, int First, int Last, i
         {
             var precision = component.Precision.AsSpan();
             if (!IsDc && precision[0] < 0) return false;
-            var told = precision[First..(Last + 1)];
-            if (told.ContainsAnyExcept(IsRefinement ? Before : -1)) return false;
-            told.Fill(Lowest);
+            var band = precision[First..(Last + 1)];
+            if (band.ContainsAnyExcept(IsRefinement ? Before : -1)) return false;
+            band.Fill(Lowest);
         }
         return true;
     }

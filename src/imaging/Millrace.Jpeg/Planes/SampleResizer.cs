@@ -51,9 +51,9 @@ public sealed class SampleResizer : IDisposable
         return new(source, scalers, framing.Sampling);
 
         // A sample is a block with a single coefficient.
-        Scaling CreateScaling((int Across, int Down) stored, int wanted) => new(
+        Scaling CreateScaling((int Across, int Down) stored, int outputSize) => new(
             1, new McuLayout((source.Width + stored.Across - 1) / stored.Across, 1, 1),
-            across.Taps(1, 1.0 / stored.Across, wanted), down.Taps(1, 1.0 / stored.Down, wanted), isTransposed);
+            across.Taps(1, 1.0 / stored.Across, outputSize), down.Taps(1, 1.0 / stored.Down, outputSize), isTransposed);
     }
 
     /// <summary>Adds the next row of one component: 0 for Y, 1 for Cb and 2 for Cr.</summary>

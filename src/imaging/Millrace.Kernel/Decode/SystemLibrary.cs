@@ -13,7 +13,7 @@ internal static class SystemLibrary
         if (Bound.Count == 0)
         {
             NativeLibrary.SetDllImportResolver(
-                typeof(SystemLibrary).Assembly, (wanted, _, _) => Bound.GetValueOrDefault(wanted));
+                typeof(SystemLibrary).Assembly, (requested, _, _) => Bound.GetValueOrDefault(requested));
         }
         Bound[name] = library;
     }

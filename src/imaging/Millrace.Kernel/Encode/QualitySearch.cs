@@ -27,11 +27,11 @@ internal static class QualitySearch
     }
 
     private static EncodedCandidate SearchBySize(
-        Func<int, EncodedImage> encode, AutoQuality wanted, (int Min, int Max) range)
+        Func<int, EncodedImage> encode, AutoQuality goal, (int Min, int Max) range)
     {
-        var high = wanted.Max ?? Math.Max(range.Max, wanted.Min ?? 1);
-        var low = wanted.Min ?? Math.Min(range.Min, high);
-        return FitToSize(encode, low, new EncodedCandidate(high, encode(high)), (int)wanted.Target);
+        var high = goal.Max ?? Math.Max(range.Max, goal.Min ?? 1);
+        var low = goal.Min ?? Math.Min(range.Min, high);
+        return FitToSize(encode, low, new EncodedCandidate(high, encode(high)), (int)goal.Target);
     }
 
     // Finds the highest quality that fits the size limit. Falls back to the lowest quality.
@@ -54,19 +54,19 @@ internal static class QualitySearch
 
     // Finds the lowest quality that meets the DSSIM target, stopping early at a result within the tolerance.
     private static EncodedCandidate SearchBySimilarity(
-        Func<int, EncodedImage> encode, AutoQuality wanted, (int Min, int Max) range, WorkingImage picture)
+        Func<int, EncodedImage> encode, AutoQuality goal, (int Min, int Max) range, WorkingImage picture)
     {
         using var original = Similarity.ExtractLuminance(picture.Image, picture.Height);
-        var high = wanted.Max ?? Math.Max(range.Max, wanted.Min ?? 1);
-        var low = wanted.Min ?? Math.Min(range.Min, high);
+        var high = goal.Max ?? Math.Max(range.Max, goal.Min ?? 1);
+        var low = goal.Min ?? Math.Min(range.Min, high);
         EncodedCandidate? alike = null;
         while (low <= high)
         {
             var middle = (low + high) / 2;
             var last = new EncodedCandidate(middle, encode(middle));
             var unlike = Similarity.ComputeDssim(original, last.Image.Bytes, picture.Height);
-            if (Math.Abs(unlike - (double)wanted.Target) <= (double)wanted.Error) return last;
-            if (unlike < (double)wanted.Target) (alike, high) = (last, middle - 1);
+            if (Math.Abs(unlike - (double)goal.Target) <= (double)goal.Error) return last;
+            if (unlike < (double)goal.Target) (alike, high) = (last, middle - 1);
             else if (middle == high) return alike ?? last;
             else low = middle + 1;
         }

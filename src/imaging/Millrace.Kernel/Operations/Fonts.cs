@@ -44,9 +44,9 @@ internal static partial class Fonts
     {
         var exact = (double)targetWidth / width;
         var pixels = (double)width * height;
-        var wanted = Math.Clamp(Math.Sqrt(OversampledPixels / pixels), exact * 1.2, exact * 3);
+        var preferred = Math.Clamp(Math.Sqrt(OversampledPixels / pixels), exact * 1.2, exact * 3);
         var most = Math.Min(SideMax / Math.Max(Math.Max(width, height), 16), Math.Sqrt(PixelsMax / pixels));
-        return Math.Max(1, Math.Min(wanted, most));
+        return Math.Max(1, Math.Min(preferred, most));
     }
 
     // Pango scales font sizes with the resolution, but not letter spacing.

@@ -89,11 +89,11 @@ public readonly record struct ObjectHead(ObjectKey Key, long Length, DateTimeOff
     /// <exception cref="ArgumentOutOfRangeException">The range is invalid.</exception>
     public (long Offset, long Length) Clamp(ByteRange? range)
     {
-        if (range is not { } wanted) return (0, Length);
-        ArgumentOutOfRangeException.ThrowIfNegative(wanted.Offset, nameof(range));
-        ArgumentOutOfRangeException.ThrowIfLessThan(wanted.Length ?? 1, 1, nameof(range));
-        var offset = Math.Min(wanted.Offset, Length);
-        return (offset, Math.Min(wanted.Length ?? Length, Length - offset));
+        if (range is not { } requested) return (0, Length);
+        ArgumentOutOfRangeException.ThrowIfNegative(requested.Offset, nameof(range));
+        ArgumentOutOfRangeException.ThrowIfLessThan(requested.Length ?? 1, 1, nameof(range));
+        var offset = Math.Min(requested.Offset, Length);
+        return (offset, Math.Min(requested.Length ?? Length, Length - offset));
     }
 }
 

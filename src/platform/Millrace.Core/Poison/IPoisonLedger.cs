@@ -13,13 +13,13 @@ public interface IPoisonLedger
     event Action? Changed;
 
     /// <summary>Adds an event and waits until it is stored in the shared ledger and applied locally.</summary>
-    /// <param name="happened">The event. Duplicates are detected by event ID and counted once.</param>
+    /// <param name="poisonEvent">The event. Duplicates are detected by event ID and counted once.</param>
     /// <param name="cancellationToken">Cancels the wait. The event may still be stored.</param>
     /// <returns>
     /// The verdict immediately after this event in log order. Of several concurrent crashes, only the first therefore
     /// gets <see cref="PoisonVerdict.Suspect"/>.
     /// </returns>
-    Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken);
+    Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns whether a request may be processed normally, only in isolation, or not at all. Uses the in-memory state

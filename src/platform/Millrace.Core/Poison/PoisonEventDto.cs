@@ -58,16 +58,16 @@ internal sealed class PoisonEventDto
     [JsonPropertyName("withdrawn"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Withdrawn { get; set; }
 
-    public static PoisonEventDto From(PoisonEvent happened)
+    public static PoisonEventDto From(PoisonEvent poisonEvent)
     {
         var form = new PoisonEventDto
         {
             V = PoisonEventSerializer.Version,
-            Id = happened.EventId,
-            Fingerprint = happened.Subject.Text,
-            AtMs = happened.Time.ToUnixTimeMilliseconds(),
+            Id = poisonEvent.EventId,
+            Fingerprint = poisonEvent.Subject.Text,
+            AtMs = poisonEvent.Time.ToUnixTimeMilliseconds(),
         };
-        switch (happened)
+        switch (poisonEvent)
         {
             case PoisonEvent.Struck { Strike: var strike }:
                 (form.Kind, form.By, form.Tenant, form.Cause) =

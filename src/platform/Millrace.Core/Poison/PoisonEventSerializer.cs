@@ -17,10 +17,10 @@ public static class PoisonEventSerializer
 
     /// <summary>Serializes an event. The timestamp is truncated to milliseconds.</summary>
     /// <exception cref="ArgumentException">The serialized event exceeds <see cref="BytesMax"/>.</exception>
-    public static byte[] Write(PoisonEvent happened)
+    public static byte[] Write(PoisonEvent poisonEvent)
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(
-            PoisonEventDto.From(happened), PoisonJson.Default.PoisonEventDto);
+            PoisonEventDto.From(poisonEvent), PoisonJson.Default.PoisonEventDto);
         return bytes.Length <= BytesMax
             ? bytes
             : throw new ArgumentException($"The event is {bytes.Length} bytes long; the limit is {BytesMax}.");

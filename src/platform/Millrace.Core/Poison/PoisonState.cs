@@ -48,10 +48,10 @@ public sealed class PoisonState
     public bool HasApplied(Guid eventId) => Events.ContainsKey(eventId);
 
     /// <summary>Returns the state after the event, or this instance if the event is a duplicate.</summary>
-    public PoisonState Apply(PoisonEvent happened)
+    public PoisonState Apply(PoisonEvent poisonEvent)
     {
-        if (HasApplied(happened.EventId)) return this;
-        return happened switch
+        if (HasApplied(poisonEvent.EventId)) return this;
+        return poisonEvent switch
         {
             PoisonEvent.Struck struck => ApplyStrike(struck.Strike with { At = ToMilliseconds(struck.Strike.At) }),
             PoisonEvent.Acquitted acquitted => new PoisonState(this)
@@ -62,8 +62,8 @@ public sealed class PoisonState
             },
             _ => new PoisonState(this)
             {
-                Fingerprints = Fingerprints.Without(happened.Subject),
-                Events = Events.Set(happened.EventId, true),
+                Fingerprints = Fingerprints.Without(poisonEvent.Subject),
+                Events = Events.Set(poisonEvent.EventId, true),
             },
         };
     }
@@ -94,10 +94,10 @@ public sealed class PoisonState
     /// Returns how the image that an event refers to may be processed. If the event reports a crash, the tenant's crash
     /// limit is also checked.
     /// </summary>
-    public PoisonVerdict GetVerdictForEvent(PoisonEvent happened, DateTimeOffset now)
+    public PoisonVerdict GetVerdictForEvent(PoisonEvent poisonEvent, DateTimeOffset now)
     {
-        var strike = (happened as PoisonEvent.Struck)?.Strike;
-        return GetVerdict(happened.Subject, happened.Subject, strike?.Tenant ?? "", strike?.Work, now);
+        var strike = (poisonEvent as PoisonEvent.Struck)?.Strike;
+        return GetVerdict(poisonEvent.Subject, poisonEvent.Subject, strike?.Tenant ?? "", strike?.Work, now);
     }
 
     /// <summary>

@@ -49,8 +49,8 @@ public static class WebhookEvents
     }
 
     /// <summary>Returns the <c>type</c> field of a message, for example <c>job.succeeded</c>.</summary>
-    public static string ToTypeName(this WebhookEvent told) =>
-        (OfJobs.Contains(told) ? "job." : "budget.") + GetName(told);
+    public static string ToTypeName(this WebhookEvent kind) =>
+        (OfJobs.Contains(kind) ? "job." : "budget.") + GetName(kind);
 
     /// <summary>Returns the event for a type name, or null if the name is unknown.</summary>
     public static WebhookEvent? FromTypeName(string? type)
@@ -66,10 +66,10 @@ public static class WebhookEvents
     /// Returns the <c>webhook-id</c> header value. The value is unique to a job's event and is the same for every retry
     /// and replay, so receivers can use it to discard duplicates.
     /// </summary>
-    public static string GetMessageId(Guid job, WebhookEvent told) =>
-        string.Create(CultureInfo.InvariantCulture, $"msg_{job:N}_{GetName(told)}");
+    public static string GetMessageId(Guid job, WebhookEvent kind) =>
+        string.Create(CultureInfo.InvariantCulture, $"msg_{job:N}_{GetName(kind)}");
 
-    private static string GetName(WebhookEvent told) => told switch
+    private static string GetName(WebhookEvent kind) => kind switch
     {
         WebhookEvent.Succeeded => "succeeded",
         WebhookEvent.Partial => "partial",
@@ -77,6 +77,6 @@ public static class WebhookEvents
         WebhookEvent.Cancelled => "cancelled",
         WebhookEvent.BudgetWarning => "warning",
         WebhookEvent.BudgetExceeded => "exceeded",
-        _ => throw new ArgumentOutOfRangeException(nameof(told), told, "Unknown webhook event."),
+        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "Unknown webhook event."),
     };
 }

@@ -51,11 +51,11 @@ internal sealed partial class SnapshotLoader(
         return table;
     }
 
-    private void ThrowIfTooSmall(long told)
+    private void ThrowIfTooSmall(long received)
     {
         if (known.Table is not { Count: >= SizeCheckThreshold } table) return;
-        if (told >= table.Count * options.Value.SnapshotShareMin) return;
-        LogDoubted(told, table.Count);
+        if (received >= table.Count * options.Value.SnapshotShareMin) return;
+        LogDoubted(received, table.Count);
         throw new IdentityFeedException(
             "The snapshot from the management service was rejected because it has far fewer entries than expected.");
     }

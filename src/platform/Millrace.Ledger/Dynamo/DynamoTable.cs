@@ -58,8 +58,8 @@ internal sealed class DynamoTable(
     {
         try
         {
-            var told = await client.DescribeTimeToLiveAsync(options.Table, cancellationToken);
-            var ends = told.TimeToLiveDescription;
+            var response = await client.DescribeTimeToLiveAsync(options.Table, cancellationToken);
+            var ends = response.TimeToLiveDescription;
             return (ends.TimeToLiveStatus == TimeToLiveStatus.ENABLED
                 || ends.TimeToLiveStatus == TimeToLiveStatus.ENABLING) && ends.AttributeName == DynamoItems.Expires;
         }

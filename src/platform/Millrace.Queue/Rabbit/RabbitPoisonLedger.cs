@@ -45,14 +45,14 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
 
     internal IRegionNotices Notices => _tail.Notices;
 
-    public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public async Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         ended.Token.ThrowIfCancellationRequested();
-        var state = await _replica.AddAsync(happened).WaitAsync(ended.Token);
+        var state = await _replica.AddAsync(poisonEvent).WaitAsync(ended.Token);
         // A process that has just started must read the whole stream before it can decide whether an image is allowed.
         await _tail.WaitForInitialSyncAsync().WaitAsync(ended.Token);
-        return state.GetVerdictForEvent(happened, _time.GetUtcNow());
+        return state.GetVerdictForEvent(poisonEvent, _time.GetUtcNow());
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>

@@ -46,9 +46,9 @@ internal sealed class EventTable : IDisposable
     }
 
     /// <summary>Inserts an event. Returns false if an event with the same ID already exists.</summary>
-    public bool Insert(PoisonEvent happened, byte[] body) => _insert.Run(
-        happened.EventId.ToByteArray(), happened.Time.ToUnixTimeMilliseconds(), happened.Subject.Text,
-        happened is PoisonEvent.Released ? 1 : 0, body) > 0;
+    public bool Insert(PoisonEvent poisonEvent, byte[] body) => _insert.Run(
+        poisonEvent.EventId.ToByteArray(), poisonEvent.Time.ToUnixTimeMilliseconds(), poisonEvent.Subject.Text,
+        poisonEvent is PoisonEvent.Released ? 1 : 0, body) > 0;
 
     /// <summary>Deletes expired events, and the oldest events beyond the row limit.</summary>
     public void Prune(DateTimeOffset before, int eventsMax) =>

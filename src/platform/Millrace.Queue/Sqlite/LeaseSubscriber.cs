@@ -3,12 +3,12 @@ using Millrace.Core.Tickets;
 namespace Millrace.Queue.Sqlite;
 
 /// <summary>Tracks how many leases one consumer holds and may hold. Guarded by the dispatcher's lock.</summary>
-/// <param name="wanted">The lanes to lease from.</param>
+/// <param name="subscribed">The lanes to lease from.</param>
 /// <param name="credit">The limit on concurrent leases.</param>
-internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit credit)
+internal sealed class LeaseSubscriber(IReadOnlyList<Lane> subscribed, LeaseCredit credit)
 {
     // A slot is reserved only if the subscriber leases interactive work.
-    private readonly bool _reservesSlot = wanted.Contains(Lane.Interactive);
+    private readonly bool _reservesSlot = subscribed.Contains(Lane.Interactive);
     private LaneScheduler _scheduler;
     private int _held;
     private int _slowHeld;
@@ -23,7 +23,7 @@ internal sealed class LeaseSubscriber(IReadOnlyList<Lane> wanted, LeaseCredit cr
         var slow = _reservesSlot ? _slowHeld : 0;
         if (!LaneScheduler.HasCapacity(_held, slow, places)) return null;
         Span<bool> waiting = stackalloc bool[Lanes.All.Count];
-        foreach (var lane in wanted) waiting[(int)lane] = lanes[(int)lane].HasNext;
+        foreach (var lane in subscribed) waiting[(int)lane] = lanes[(int)lane].HasNext;
         (var chosen, _scheduler) = _scheduler.Choose(waiting, slow, places);
         if (chosen is not { } taken) return null;
         _held++;

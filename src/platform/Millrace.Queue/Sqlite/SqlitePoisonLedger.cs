@@ -59,9 +59,9 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
         }
         catch (SqliteException exception)
         {
-            var told = QueueFile.CreateOpenException(_file, exception);
+            var openError = QueueFile.CreateOpenException(_file, exception);
             CloseFile();
-            throw told;
+            throw openError;
         }
         LogOpened(_file.Connection.DataSource, List().Count);
         return Task.CompletedTask;
@@ -87,10 +87,10 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
     /// <exception cref="ArgumentException">
     /// The event exceeds the size limit, for example because a name is too long.
     /// </exception>
-    public async Task<PoisonVerdict> AddAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public async Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
-        var state = await StoreAsync(happened, cancellationToken);
-        return state.GetVerdictForEvent(happened, _time.GetUtcNow());
+        var state = await StoreAsync(poisonEvent, cancellationToken);
+        return state.GetVerdictForEvent(poisonEvent, _time.GetUtcNow());
     }
 
     public PoisonVerdict GetVerdict(Fingerprint image, Fingerprint request, string tenant, WorkKind? work) =>
@@ -101,31 +101,31 @@ public sealed partial class SqlitePoisonLedger : IPoisonLedger, IHostedService, 
 
     public IReadOnlyList<PoisonEntry> List() => _state.List(_time.GetUtcNow());
 
-    private async Task<PoisonState> StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    private async Task<PoisonState> StoreAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         var disk = _writer ?? throw new InvalidOperationException("The poison ledger is not open.");
         var state = _state;
-        if (state.HasApplied(happened.EventId)) return state;
-        var body = PoisonEventSerializer.Write(happened);
-        var change = new Change<bool>(() => Insert(happened, body), _ => state = Apply(happened));
+        if (state.HasApplied(poisonEvent.EventId)) return state;
+        var body = PoisonEventSerializer.Write(poisonEvent);
+        var change = new Change<bool>(() => Insert(poisonEvent, body), _ => state = Apply(poisonEvent));
         await disk.ExecuteAsync(change, cancellationToken);
         return state;
     }
 
     // Runs only on the writer thread. The exchange is a full fence, so a new handler sees the state or is called.
-    private PoisonState Apply(PoisonEvent happened)
+    private PoisonState Apply(PoisonEvent poisonEvent)
     {
-        var state = _state.Apply(happened);
+        var state = _state.Apply(poisonEvent);
         Interlocked.Exchange(ref _state, state);
         Changed?.Invoke();
         return state;
     }
 
     // Runs only on the writer thread, so the counter needs no lock.
-    private bool Insert(PoisonEvent happened, byte[] body)
+    private bool Insert(PoisonEvent poisonEvent, byte[] body)
     {
         if (++_sincePrune >= PruneEvery) Prune();
-        return _table!.Insert(happened, body);
+        return _table!.Insert(poisonEvent, body);
     }
 
     private void Prune()

@@ -69,9 +69,9 @@ public sealed partial class SqliteTicketQueue : ITicketQueue, IHostedService, IA
         }
         catch (SqliteException exception)
         {
-            var told = QueueFile.CreateOpenException(_file, exception);
+            var openError = QueueFile.CreateOpenException(_file, exception);
             CloseFile();
-            throw told;
+            throw openError;
         }
         return Task.CompletedTask;
     }

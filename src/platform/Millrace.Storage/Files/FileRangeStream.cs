@@ -50,15 +50,15 @@ internal sealed class FileRangeStream : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var wanted = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
-        if (wanted.IsEmpty) return 0;
-        if (TryCopyPreloaded(wanted.Span)) return Advance(wanted.Length);
+        var target = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
+        if (target.IsEmpty) return 0;
+        if (TryCopyPreloaded(target.Span)) return Advance(target.Length);
 
         // Read into a private buffer, because a canceled read could otherwise write to memory that the caller has
         // reused.
         var own = _buffer ?? ArrayPool<byte>.Shared.Rent((int)Math.Min(_length, BufferBytes));
         _buffer = null;
-        var part = wanted.Length > own.Length ? wanted[..own.Length] : wanted;
+        var part = target.Length > own.Length ? target[..own.Length] : target;
         var count = await _disk.RunAsync(
             () => RandomAccess.Read(_file, own.AsSpan(0, part.Length), _offset + _position), cancellationToken);
         own.AsSpan(0, count).CopyTo(part.Span);
@@ -71,12 +71,12 @@ internal sealed class FileRangeStream : Stream
 
     public override int Read(Span<byte> buffer)
     {
-        var wanted = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
-        if (wanted.IsEmpty) return 0;
-        if (TryCopyPreloaded(wanted)) return Advance(wanted.Length);
+        var target = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
+        if (target.IsEmpty) return 0;
+        if (TryCopyPreloaded(target)) return Advance(target.Length);
         try
         {
-            return Advance(RandomAccess.Read(_file, wanted, _offset + _position));
+            return Advance(RandomAccess.Read(_file, target, _offset + _position));
         }
         catch (IOException exception) when (exception is not ObjectStoreException)
         {
@@ -107,10 +107,10 @@ internal sealed class FileRangeStream : Stream
         base.Dispose(disposing);
     }
 
-    private bool TryCopyPreloaded(Span<byte> wanted)
+    private bool TryCopyPreloaded(Span<byte> target)
     {
         if (_preloaded is null) return false;
-        _preloaded.AsSpan((int)_position, wanted.Length).CopyTo(wanted);
+        _preloaded.AsSpan((int)_position, target.Length).CopyTo(target);
         return true;
     }
 

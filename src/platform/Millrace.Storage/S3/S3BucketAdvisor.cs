@@ -91,8 +91,8 @@ internal static class S3BucketAdvisor
         try
         {
             var request = new GetBucketVersioningRequest { BucketName = options.Bucket };
-            var told = await client.GetBucketVersioningAsync(request, cancellationToken);
-            return told.VersioningConfig?.Status == VersionStatus.Enabled;
+            var response = await client.GetBucketVersioningAsync(request, cancellationToken);
+            return response.VersioningConfig?.Status == VersionStatus.Enabled;
         }
         catch (Exception exception) when (S3Failure.IsRequestFailure(exception))
         {
@@ -108,8 +108,8 @@ internal static class S3BucketAdvisor
         try
         {
             var request = new GetLifecycleConfigurationRequest { BucketName = options.Bucket };
-            var told = await client.GetLifecycleConfigurationAsync(request, cancellationToken);
-            return told.Configuration?.Rules ?? [];
+            var response = await client.GetLifecycleConfigurationAsync(request, cancellationToken);
+            return response.Configuration?.Rules ?? [];
         }
         catch (AmazonS3Exception exception) when (
             exception is { ErrorCode: "NoSuchLifecycleConfiguration" } or { StatusCode: HttpStatusCode.NotImplemented })

@@ -148,10 +148,10 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     private async Task<StoredObject?> OpenAsync(ObjectKey key, ByteRange? range, InactivityTimeout silence)
     {
         var request = new GetObjectRequest { BucketName = _options.Bucket, Key = GetS3Key(key) };
-        if (range is { } wanted)
+        if (range is { } requested)
         {
-            var last = wanted.Length is { } length ? wanted.Offset + length - 1 : (long?)null;
-            request.ByteRange = new Amazon.S3.Model.ByteRange($"bytes={wanted.Offset}-{last}");
+            var last = requested.Length is { } length ? requested.Offset + length - 1 : (long?)null;
+            request.ByteRange = new Amazon.S3.Model.ByteRange($"bytes={requested.Offset}-{last}");
         }
         try
         {

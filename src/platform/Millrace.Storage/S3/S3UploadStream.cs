@@ -53,11 +53,11 @@ internal sealed class S3UploadStream(Stream source, long length, InactivityTimeo
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         silence.Restart();
-        var wanted = buffer[..(int)Math.Min(buffer.Length, length - _position)];
-        if (wanted.IsEmpty) return 0;
+        var target = buffer[..(int)Math.Min(buffer.Length, length - _position)];
+        if (target.IsEmpty) return 0;
         try
         {
-            return await ReadSourceAsync(wanted, cancellationToken);
+            return await ReadSourceAsync(target, cancellationToken);
         }
         catch (Exception exception)
         {
@@ -82,9 +82,9 @@ internal sealed class S3UploadStream(Stream source, long length, InactivityTimeo
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    private async ValueTask<int> ReadSourceAsync(Memory<byte> wanted, CancellationToken cancellationToken)
+    private async ValueTask<int> ReadSourceAsync(Memory<byte> target, CancellationToken cancellationToken)
     {
-        var read = await source.ReadAsync(wanted, cancellationToken);
+        var read = await source.ReadAsync(target, cancellationToken);
         if (read == 0) throw new EndOfStreamException($"The content ended after {_position} of {length} bytes.");
         _position += read;
         if (_position == length) await CheckEndAsync(cancellationToken);

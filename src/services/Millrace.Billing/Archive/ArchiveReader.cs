@@ -7,16 +7,16 @@ namespace Millrace.Billing.Archive;
 internal sealed class ArchiveReader(IObjectStore hot, ColdStore cold)
 {
     /// <summary>Verifies the hashes of all manifests and volumes.</summary>
-    /// <param name="told">Optional progress callback, invoked with each day before its volumes are read.</param>
+    /// <param name="onDay">Optional progress callback, invoked with each day before its volumes are read.</param>
     /// <returns>One message for each missing or modified object. Empty if the archive is intact.</returns>
     /// <exception cref="ObjectStoreException">The hot or cold store is unavailable.</exception>
-    public async Task<IReadOnlyList<string>> VerifyAsync(Action<string>? told, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> VerifyAsync(Action<string>? onDay, CancellationToken cancellationToken)
     {
         var chain = await ReadChainAsync(cancellationToken);
         var faults = new List<string>(chain.Faults);
         foreach (var manifest in chain.Manifests)
         {
-            told?.Invoke(manifest.Day);
+            onDay?.Invoke(manifest.Day);
             foreach (var volume in manifest.Volumes)
                 faults.AddRange(await VolumeReader.ReadAsync(cold.Objects, volume, take: null, cancellationToken));
         }

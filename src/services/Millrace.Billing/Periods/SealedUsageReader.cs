@@ -46,8 +46,8 @@ internal sealed class SealedUsageReader(IObjectStore store, DuckDbEngine engine,
     public async Task<IReadOnlyList<string>> DownloadAsync(
         IEnumerable<string?> sums, CancellationToken cancellationToken)
     {
-        var wanted = sums.OfType<string>().Select(hash => (BillingKeys.Sums(hash), hash)).ToList();
-        var staged = await _staging.DownloadAsync(wanted, null, cancellationToken);
+        var downloads = sums.OfType<string>().Select(hash => (BillingKeys.Sums(hash), hash)).ToList();
+        var staged = await _staging.DownloadAsync(downloads, null, cancellationToken);
         if (staged.FirstOrDefault(each => each.Fault is not null) is { } broken)
             throw new InvalidDataException(broken.Fault);
         return [.. staged.Select(each => each.Path!)];

@@ -34,8 +34,8 @@ internal sealed class RawSegmentCatalog(IObjectStore store, BillingOptions optio
     public async Task<List<FoundSegment>> ReadAsync(
         IReadOnlyCollection<RawSegment> segments, CancellationToken cancellationToken)
     {
-        var wanted = segments.Select(segment => segment.Key).ToHashSet();
-        foreach (var key in _known.Keys.Where(key => !wanted.Contains(key)).ToList()) _known.Remove(key);
+        var current = segments.Select(segment => segment.Key).ToHashSet();
+        foreach (var key in _known.Keys.Where(key => !current.Contains(key)).ToList()) _known.Remove(key);
         var missing = segments.Where(segment => !_known.ContainsKey(segment.Key)).ToList();
         var read = new FoundSegment[missing.Count];
         await BoundedParallel.RunAsync(

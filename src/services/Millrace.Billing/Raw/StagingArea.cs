@@ -16,25 +16,25 @@ internal sealed class StagingArea(IObjectStore store, BillingOptions options)
     /// <summary>
     /// Downloads objects concurrently. Completed downloads remain on disk if the operation is cancelled.
     /// </summary>
-    /// <param name="wanted">The object keys and their expected SHA-256 hashes.</param>
+    /// <param name="downloads">The object keys and their expected SHA-256 hashes.</param>
     /// <returns>The local path or an error message for each object.</returns>
     /// <exception cref="ObjectStoreException">
     /// The store is unavailable. Corrupt objects do not cause an exception.
     /// </exception>
     public async Task<IReadOnlyList<StagedObject>> DownloadAsync(
-        IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
+        IReadOnlyList<(ObjectKey Key, string Hash)> downloads, IProgress<StagingProgress>? progress,
         CancellationToken cancellationToken)
     {
-        var (staged, done) = (new StagedObject[wanted.Count], 0);
+        var (staged, done) = (new StagedObject[downloads.Count], 0);
         var parallel = new ParallelOptions
         {
             MaxDegreeOfParallelism = options.StoreParallelism,
             CancellationToken = cancellationToken,
         };
-        await Parallel.ForAsync(0, wanted.Count, parallel, async (index, token) =>
+        await Parallel.ForAsync(0, downloads.Count, parallel, async (index, token) =>
         {
-            staged[index] = await DownloadAsync(wanted[index].Key, wanted[index].Hash, index, token);
-            progress?.Report(new StagingProgress(Interlocked.Increment(ref done), wanted.Count));
+            staged[index] = await DownloadAsync(downloads[index].Key, downloads[index].Hash, index, token);
+            progress?.Report(new StagingProgress(Interlocked.Increment(ref done), downloads.Count));
         });
         return staged;
     }

@@ -58,20 +58,20 @@ internal sealed class Reconciler(IObjectStore store, LedgerCoverage coverage, Se
         List<UsageDifference> differences,
         CancellationToken cancellationToken)
     {
-        var told = new Dictionary<ReconciledKey, ReconciledTotals>();
+        var ledgerTotals = new Dictionary<ReconciledKey, ReconciledTotals>();
         await foreach (var sum in coverage.Ledgers.ToAsyncEnumerable().SelectMany(
             ledger => ledger.ReadAsync(tenant, period.From, period.Until, cancellationToken)))
         {
             var hour = Inventory.TruncateToHour(sum.Minute);
             if (!log.IsSealed(hour) || coverage.Excluded.Contains(hour)) continue;
             var place = new ReconciledKey(tenant, hour, sum.Lane, sum.Class);
-            told[place] = told.GetValueOrDefault(place, ReconciledTotals.None).Add(sum);
+            ledgerTotals[place] = ledgerTotals.GetValueOrDefault(place, ReconciledTotals.None).Add(sum);
         }
-        differences.AddRange(raw.Keys.Union(told.Keys).OrderBy(place => place.Hour).ThenBy(place => place.Lane)
+        differences.AddRange(raw.Keys.Union(ledgerTotals.Keys).OrderBy(place => place.Hour).ThenBy(place => place.Lane)
             .ThenBy(place => place.Class)
             .Select(place => new UsageDifference(
                 place, raw.GetValueOrDefault(place, ReconciledTotals.None),
-                told.GetValueOrDefault(place, ReconciledTotals.None)))
+                ledgerTotals.GetValueOrDefault(place, ReconciledTotals.None)))
             .Where(difference => difference.Raw != difference.Ledger));
     }
 }

@@ -132,8 +132,8 @@ internal sealed class InventoryReader(
         // The backlog of a new region can be older than the start of the scan.
         var listed = segments.Select(segment => segment.Hour).ToHashSet();
         var seals = log.Seals.Where(seal => seal.Hour >= from.AddDays(-1) || listed.Contains(seal.Hour)).ToList();
-        var wanted = seals.Select(seal => seal.Inputs).ToHashSet();
-        foreach (var hash in _inputs.Keys.Where(hash => !wanted.Contains(hash)).ToList()) _inputs.Remove(hash);
+        var current = seals.Select(seal => seal.Inputs).ToHashSet();
+        foreach (var hash in _inputs.Keys.Where(hash => !current.Contains(hash)).ToList()) _inputs.Remove(hash);
         var keys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var seal in seals)
         {

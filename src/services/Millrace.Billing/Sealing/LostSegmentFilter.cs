@@ -37,9 +37,9 @@ internal sealed class LostSegmentFilter(ISealStorage storage, Inventory inventor
         if (usable.Count == 0) return usable;
 
         // Late segments cannot be deduplicated without the sealed segments from the same store.
-        List<(ObjectKey, string)> wanted = [.. work.Earlier.SelectMany(inputs => inputs.Segments)
+        List<(ObjectKey, string)> downloads = [.. work.Earlier.SelectMany(inputs => inputs.Segments)
             .Where(each => UsageSource.FromKey(each.Key) == segments.Key).Select(each => (each.ToKey(), each.Hash))];
-        var earlier = await storage.DownloadAsync(wanted, null, cancellationToken);
+        var earlier = await storage.DownloadAsync(downloads, null, cancellationToken);
         if (earlier.FirstOrDefault(each => each.Fault is not null) is not { } broken) return usable;
         foreach (var found in usable)
             report.AddOmission(work.Hour, $"'{found.Segment.Key}' requires a sealed segment. {broken.Fault}");

@@ -45,9 +45,9 @@ internal static class SealRules
     // Lists the records that reached only the ledger. If the recorder's disk is lost, at least these records are lost.
     private static string DescribeLedgerOnlyRecords(EpochStatus epoch)
     {
-        var (delivered, told) = (epoch.Raw?.Delivered ?? 0, epoch.Ledger?.Delivered ?? 0);
-        return told > delivered
-            ? $"; sequences {new SequenceRange(delivered + 1, told)} have reached only the usage ledger"
+        var (delivered, inLedger) = (epoch.Raw?.Delivered ?? 0, epoch.Ledger?.Delivered ?? 0);
+        return inLedger > delivered
+            ? $"; sequences {new SequenceRange(delivered + 1, inLedger)} have reached only the usage ledger"
             : "";
     }
 

@@ -9,7 +9,7 @@ internal interface ISealStorage : IDisposable
 {
     /// <summary>Downloads objects to the local disk and verifies their hashes.</summary>
     Task<IReadOnlyList<StagedObject>> DownloadAsync(
-        IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
+        IReadOnlyList<(ObjectKey Key, string Hash)> downloads, IProgress<StagingProgress>? progress,
         CancellationToken cancellationToken);
 
     /// <inheritdoc cref="StagingArea.Remove"/>
@@ -43,8 +43,8 @@ internal sealed class SealStorage : ISealStorage
     }
 
     public Task<IReadOnlyList<StagedObject>> DownloadAsync(
-        IReadOnlyList<(ObjectKey Key, string Hash)> wanted, IProgress<StagingProgress>? progress,
-        CancellationToken cancellationToken) => _staging.DownloadAsync(wanted, progress, cancellationToken);
+        IReadOnlyList<(ObjectKey Key, string Hash)> downloads, IProgress<StagingProgress>? progress,
+        CancellationToken cancellationToken) => _staging.DownloadAsync(downloads, progress, cancellationToken);
 
     public void Remove(IEnumerable<string> hashes) => _staging.Remove(hashes);
 

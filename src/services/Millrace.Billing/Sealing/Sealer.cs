@@ -88,12 +88,12 @@ internal sealed class Sealer : IDisposable
     {
         var delivered = epoch.Delivered;
         var segments = inventory.GetSegments(epoch.Id).Where(segment => segment.First <= delivered).ToList();
-        var wanted = new List<(ObjectKey, string)>();
+        var downloads = new List<(ObjectKey, string)>();
         foreach (var found in await new RawSegmentCatalog(_store, _options).ReadAsync(segments, cancellationToken))
         {
-            if (found.Manifest is { } manifest) wanted.Add((found.Segment.Key, manifest.Hash));
+            if (found.Manifest is { } manifest) downloads.Add((found.Segment.Key, manifest.Hash));
         }
-        var staged = await _storage.DownloadAsync(wanted, null, cancellationToken);
+        var staged = await _storage.DownloadAsync(downloads, null, cancellationToken);
         var runs = _storage.GetSequenceRanges([.. staged.Select(each => each.Path).OfType<string>().Distinct()]);
         _storage.Remove(staged.Select(each => each.Hash));
         return SequenceRange.FindMissing(AddLostAndArchivedRanges(epoch, runs, inventory), delivered);
@@ -144,11 +144,11 @@ internal sealed class Sealer : IDisposable
         var seals = Log.GetSeals(hour);
         var earlier = new List<SealInputs>();
         foreach (var seal in seals) earlier.Add(await Inventory.GetInputsAsync(seal, cancellationToken));
-        var told = new Progress(progress, hour);
+        var hourProgress = new Progress(progress, hour);
         var work = await new LostSegmentFilter(_storage, inventory, report).ApplyAsync(
             new HourWork(hour, seals, earlier, [.. inventory.Open[hour]]), cancellationToken);
         if (isLate && work.Found.Count == 0) return;
-        var staged = await _storage.DownloadAsync(work.GetRequiredObjects(), told, cancellationToken);
+        var staged = await _storage.DownloadAsync(work.GetRequiredObjects(), hourProgress, cancellationToken);
         var faults = staged.Where(each => each.Fault is not null).Select(
             each => CreateSegmentBlocker(each.Key, each.Fault!)).ToList();
         if (faults.Count > 0)

@@ -139,12 +139,12 @@ internal sealed partial class PoisonCheck
     }
 
     /// <returns>The reason why the event has not been stored yet, or null if it has.</returns>
-    private async Task<string?> AddAsync(PoisonEvent happened)
+    private async Task<string?> AddAsync(PoisonEvent poisonEvent)
     {
         using var timeout = new CancellationTokenSource(_options.StrikeTimeout, _time);
         try
         {
-            await _ledger.AddAsync(happened, timeout.Token).WaitAsync(timeout.Token);
+            await _ledger.AddAsync(poisonEvent, timeout.Token).WaitAsync(timeout.Token);
             return null;
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException or TimeoutException)

@@ -32,7 +32,7 @@ internal sealed partial class BearerCheck(AcceptedSecrets secrets, TimeProvider 
 
     private void LogRejection(string peer)
     {
-        int untold;
+        int suppressed;
         lock (_lock)
         {
             if (_loggedAt is { } at && time.GetElapsedTime(at) < LogInterval)
@@ -40,9 +40,9 @@ internal sealed partial class BearerCheck(AcceptedSecrets secrets, TimeProvider 
                 _suppressed++;
                 return;
             }
-            (_loggedAt, untold, _suppressed) = (time.GetTimestamp(), _suppressed, 0);
+            (_loggedAt, suppressed, _suppressed) = (time.GetTimestamp(), _suppressed, 0);
         }
-        LogWrong(peer, untold);
+        LogWrong(peer, suppressed);
     }
 
     [LoggerMessage(3040, LogLevel.Warning,

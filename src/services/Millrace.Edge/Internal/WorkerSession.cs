@@ -85,14 +85,14 @@ internal sealed class WorkerSession(
     private async Task SendSpeedUpdatesAsync(Guid worker, CancellationToken over)
     {
         using var timer = new PeriodicTimer(options.PaceInterval, time);
-        var told = 0d;
+        var sentRatio = 0d;
         try
         {
             while (await timer.WaitForNextTickAsync(over))
             {
-                if (fleet.GetReportedRatio(worker) is not { } now || Math.Abs(now - told) < PaceChange) continue;
+                if (fleet.GetReportedRatio(worker) is not { } now || Math.Abs(now - sentRatio) < PaceChange) continue;
                 await SendAsync(SessionMessages.FormatPace(now), over);
-                told = now;
+                sentRatio = now;
             }
         }
         catch (Exception exception) when (exception is OperationCanceledException or WebSocketException)

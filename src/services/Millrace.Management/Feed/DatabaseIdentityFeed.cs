@@ -188,10 +188,10 @@ internal sealed class DatabaseIdentityFeed(
     private static async Task<Dictionary<string, TenantLimits>> ReadPlanLimitsAsync(
         ManagementDb db, List<TenantRow> tenants, CancellationToken cancellationToken)
     {
-        var wanted = tenants.Where(row => row.Overrides is not null).Select(row => row.Plan).Distinct().ToList();
-        if (wanted.Count == 0) return [];
+        var planIds = tenants.Where(row => row.Overrides is not null).Select(row => row.Plan).Distinct().ToList();
+        if (planIds.Count == 0) return [];
         var plans = await db.Plans.AsNoTracking()
-            .Where(row => wanted.Contains(row.Id)).ToListAsync(cancellationToken);
+            .Where(row => planIds.Contains(row.Id)).ToListAsync(cancellationToken);
         return plans.ToDictionary(row => row.Id, row => PlanRepository.ParseTerms(row.Terms).Limits);
     }
 

@@ -84,7 +84,7 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
     private bool IsDue(string reader, DateTimeOffset now)
     {
         var before = now - (_lifetime / 4);
-        if (_lastHeartbeats.TryGetValue(reader, out var told) && told > before && told <= now) return false;
+        if (_lastHeartbeats.TryGetValue(reader, out var last) && last > before && last <= now) return false;
         if (_lastHeartbeats.Count >= ReadersMax) _lastHeartbeats.Clear();
         _lastHeartbeats[reader] = now;
         return true;

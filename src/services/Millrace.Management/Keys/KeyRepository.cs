@@ -24,8 +24,8 @@ public sealed class KeyRepository
     /// <param name="actor">The caller's name for the audit log.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Result<NewKey, ManagementError>> CreateAsync(
-        string actor, string tenant, KeyRequest wanted, CancellationToken cancellationToken) =>
-        _changes.RunAsync<NewKey>(actor, change => CreateAsync(change, tenant, wanted), cancellationToken);
+        string actor, string tenant, KeyRequest request, CancellationToken cancellationToken) =>
+        _changes.RunAsync<NewKey>(actor, change => CreateAsync(change, tenant, request), cancellationToken);
 
     /// <summary>
     /// Creates a replacement key with the same name, scopes and expiration time, and schedules the old key to expire.
@@ -70,15 +70,15 @@ public sealed class KeyRepository
     private static Task<KeyRow?> FindAsync(Change change, string tenant, string key) =>
         change.Db.Keys.SingleOrDefaultAsync(row => row.Tenant == tenant && row.Id == key, change.CancellationToken);
 
-    private async Task<Result<NewKey, ManagementError>> CreateAsync(Change change, string tenant, KeyRequest wanted)
+    private async Task<Result<NewKey, ManagementError>> CreateAsync(Change change, string tenant, KeyRequest request)
     {
-        if (await CheckAsync(change, tenant, wanted) is { } refusal) return refusal;
-        return Add(change, tenant, wanted);
+        if (await CheckAsync(change, tenant, request) is { } refusal) return refusal;
+        return Add(change, tenant, request);
     }
 
-    private async Task<ManagementError?> CheckAsync(Change change, string tenant, KeyRequest wanted)
+    private async Task<ManagementError?> CheckAsync(Change change, string tenant, KeyRequest request)
     {
-        if (Check(change, wanted) is { } wrong) return wrong;
+        if (Check(change, request) is { } wrong) return wrong;
         var row = await change.Db.Tenants.AsNoTracking().SingleOrDefaultAsync(
             each => each.Id == tenant && !each.IsRemoved, change.CancellationToken);
         if (row is null) return ManagementError.NotFound("tenant");
@@ -93,16 +93,16 @@ public sealed class KeyRepository
             : null;
     }
 
-    private static ManagementError? Check(Change change, KeyRequest wanted)
+    private static ManagementError? Check(Change change, KeyRequest request)
     {
-        if (!PlainText.IsValid(wanted.Name, NameMax))
+        if (!PlainText.IsValid(request.Name, NameMax))
         {
             return ManagementError.Invalid(
                 $"The key name must have at most {NameMax} characters and no control characters.");
         }
-        if (wanted.Scopes == KeyScopes.None || (wanted.Scopes & ~KeyScopes.All.Expand()) != 0)
+        if (request.Scopes == KeyScopes.None || (request.Scopes & ~KeyScopes.All.Expand()) != 0)
             return ManagementError.Invalid($"scopes must contain one or more of {KeyScopeNames.Text}.");
-        return wanted.ExpiresAt <= change.Now ? ManagementError.Invalid("expiresAt must be in the future.") : null;
+        return request.ExpiresAt <= change.Now ? ManagementError.Invalid("expiresAt must be in the future.") : null;
     }
 
     private async Task<Result<NewKey, ManagementError>> RotateAsync(
@@ -113,15 +113,15 @@ public sealed class KeyRepository
         if (await FindAsync(change, tenant, key) is not { } old) return ManagementError.NotFound("API key");
         if (old.IsRemoved || old.ExpiresAt <= change.Now)
             return ManagementError.Conflict("A revoked or expired API key cannot be rotated.");
-        var wanted = new KeyRequest(old.Name, old.Scopes, old.ExpiresAt);
-        if (await CheckAsync(change, tenant, wanted) is { } refusal) return refusal;
+        var request = new KeyRequest(old.Name, old.Scopes, old.ExpiresAt);
+        if (await CheckAsync(change, tenant, request) is { } refusal) return refusal;
         var end = change.Now + overlap;
         if (old.ExpiresAt is null || old.ExpiresAt > end) old.ExpiresAt = end;
         change.Audit("key.rotate", $"key/{old.Id}", null, $"ends {old.ExpiresAt:O}", tenant);
-        return Add(change, tenant, wanted);
+        return Add(change, tenant, request);
     }
 
-    private static NewKey Add(Change change, string tenant, KeyRequest wanted)
+    private static NewKey Add(Change change, string tenant, KeyRequest request)
     {
         var text = ApiKeyFormat.Create(
             RandomNumberGenerator.GetString(ApiKeyFormat.Alphabet, ApiKeyFormat.RandomLength));
@@ -132,13 +132,13 @@ public sealed class KeyRepository
             Hash = hash,
             Id = "key_" + RandomNumberGenerator.GetString(ApiKeyFormat.Alphabet, IdLength),
             Tenant = tenant,
-            Name = wanted.Name,
-            Scopes = wanted.Scopes,
+            Name = request.Name,
+            Scopes = request.Scopes,
             CreatedAt = change.Now,
-            ExpiresAt = wanted.ExpiresAt,
+            ExpiresAt = request.ExpiresAt,
         };
         change.Db.Keys.Add(row);
-        change.Audit("key.create", $"key/{row.Id}", null, $"of {tenant}: {wanted.Scopes}", tenant);
+        change.Audit("key.create", $"key/{row.Id}", null, $"of {tenant}: {request.Scopes}", tenant);
         return new NewKey(text, ToView(row));
     }
 }

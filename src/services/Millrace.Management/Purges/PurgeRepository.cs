@@ -32,9 +32,9 @@ internal sealed class PurgeRepository(
     /// <summary>Records a purge of a tenant's images.</summary>
     /// <param name="isRateLimited">Whether <see cref="StoreOptions.PurgesPerMinute"/> applies.</param>
     public async Task<Result<CachePurge, ManagementError>> AddAsync(
-        string actor, string tenant, PurgeBody wanted, bool isRateLimited, CancellationToken cancellationToken)
+        string actor, string tenant, PurgeBody body, bool isRateLimited, CancellationToken cancellationToken)
     {
-        if ((Validate("source", wanted.Source, SourceLengthMax) ?? Validate("tag", wanted.Tag, TagLengthMax))
+        if ((Validate("source", body.Source, SourceLengthMax) ?? Validate("tag", body.Tag, TagLengthMax))
             is { } invalid)
         {
             return invalid;
@@ -43,7 +43,7 @@ internal sealed class PurgeRepository(
         if (isRateLimited && await database.ReadAsync(db => CheckRateAsync(db, tenant, cancellationToken)) is { } limit)
             return limit;
         return await changes.RunAsync(
-            actor, change => AddAsync(change, tenant, wanted, isRateLimited), cancellationToken);
+            actor, change => AddAsync(change, tenant, body, isRateLimited), cancellationToken);
     }
 
     /// <summary>
@@ -144,18 +144,18 @@ internal sealed class PurgeRepository(
         db.Purges.Where(row => row.Tenant != PurgeRow.Automatic);
 
     private async Task<Result<CachePurge, ManagementError>> AddAsync(
-        Change change, string tenant, PurgeBody wanted, bool isRateLimited)
+        Change change, string tenant, PurgeBody body, bool isRateLimited)
     {
         var (db, cancellationToken) = (change.Db, change.CancellationToken);
         if (!await db.Tenants.AnyAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken))
             return ManagementError.NotFound("tenant");
         if (isRateLimited && await CheckRateAsync(db, tenant, cancellationToken) is { } limit) return limit;
         await CompactTenantAsync(db, tenant, cancellationToken);
-        var scope = PurgeScope.Create(tenant, wanted.Source, wanted.Tag);
+        var scope = PurgeScope.Create(tenant, body.Source, body.Tag);
         var added = await AppendAsync(change, above: 0);
         (added.Tenant, added.Scope) = (tenant, scope.ToString());
         // The query string of a source can contain credentials.
-        var selection = $"source {wanted.Source?.Split('?')[0] ?? "(any)"}, tag {wanted.Tag ?? "(any)"}";
+        var selection = $"source {body.Source?.Split('?')[0] ?? "(any)"}, tag {body.Tag ?? "(any)"}";
         change.Audit("cache.purge", GetSubject(added.Position), null, selection, tenant);
         return new CachePurge(added.Position, added.At, scope);
     }

@@ -156,8 +156,9 @@ internal sealed class Change(
     private void AssignRevisions(EntityEntry<IRevised> entry)
     {
         if (_revised.Count > 1) counter.Revision++;
-        var wasTold = entry.State == EntityState.Modified && !(bool)entry.OriginalValues[nameof(IRevised.IsRemoved)]!;
-        if (wasTold)
+        var wasPublished = entry.State == EntityState.Modified
+            && !(bool)entry.OriginalValues[nameof(IRevised.IsRemoved)]!;
+        if (wasPublished)
             UpdateDigest(entry.Entity.ComputeDigest((long)entry.OriginalValues[nameof(IRevised.Revision)]!), -1);
         entry.Entity.Revision = counter.Revision;
         if (!entry.Entity.IsRemoved) UpdateDigest(entry.Entity.ComputeDigest(counter.Revision), 1);

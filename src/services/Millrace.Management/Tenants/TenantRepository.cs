@@ -56,12 +56,12 @@ public sealed class TenantRepository
 
     /// <summary>Updates a tenant's name, plan, limit overrides or allowed regions.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
-    /// <param name="wanted">The new values. Null properties are left unchanged.</param>
+    /// <param name="update">The new values. Null properties are left unchanged.</param>
     /// <param name="expected">The expected current revision, or null to skip the concurrency check.</param>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     public Task<Result<TenantView, ManagementError>> UpdateAsync(
-        string actor, string tenant, TenantChange wanted, long? expected, CancellationToken cancellationToken) =>
-        EditAsync(actor, tenant, expected, (change, row) => ApplyAsync(change, row, wanted), cancellationToken);
+        string actor, string tenant, TenantChange update, long? expected, CancellationToken cancellationToken) =>
+        EditAsync(actor, tenant, expected, (change, row) => ApplyAsync(change, row, update), cancellationToken);
 
     /// <summary>Suspends a tenant, so that its requests are rejected until it is resumed.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
@@ -215,29 +215,29 @@ public sealed class TenantRepository
             Plan = row.Plan,
         });
 
-    private static async Task<ManagementError?> ApplyAsync(Change change, TenantRow row, TenantChange wanted)
+    private static async Task<ManagementError?> ApplyAsync(Change change, TenantRow row, TenantChange update)
     {
         if (row.State == TenantState.Deleted)
             return ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first.");
-        if (wanted.Name is { } name && CheckName(name) is { } wrong) return wrong;
-        var plan = wanted.Plan ?? row.Plan;
+        if (update.Name is { } name && CheckName(name) is { } wrong) return wrong;
+        var plan = update.Plan ?? row.Plan;
         var planRow = await change.Db.Plans.AsNoTracking().SingleOrDefaultAsync(
             each => each.Id == plan, change.CancellationToken);
         if (planRow is null) return ManagementError.Invalid($"The plan '{plan}' does not exist.");
-        var limits = (wanted.Overrides ?? LimitOverrides.None).ApplyTo(PlanRepository.ParseTerms(planRow.Terms).Limits);
+        var limits = (update.Overrides ?? LimitOverrides.None).ApplyTo(PlanRepository.ParseTerms(planRow.Terms).Limits);
         if (PlanRules.Validate(limits) is { Count: > 0 } failures)
             return ManagementError.Invalid(string.Join(' ', failures));
-        return await SetAsync(change, row, wanted, plan);
+        return await SetAsync(change, row, update, plan);
     }
 
-    private static async Task<ManagementError?> SetAsync(Change change, TenantRow row, TenantChange wanted, string plan)
+    private static async Task<ManagementError?> SetAsync(Change change, TenantRow row, TenantChange update, string plan)
     {
         var before = FormatForAudit(row);
-        if (await AllowedRegions.SetAsync(change, row, wanted.Regions ?? row.GetRegions()) is { } unknown)
+        if (await AllowedRegions.SetAsync(change, row, update.Regions ?? row.GetRegions()) is { } unknown)
             return unknown;
         var hasMoved = plan != row.Plan;
-        (row.Name, row.Plan) = (wanted.Name ?? row.Name, plan);
-        if (wanted.Overrides is { } overrides)
+        (row.Name, row.Plan) = (update.Name ?? row.Name, plan);
+        if (update.Overrides is { } overrides)
         {
             row.Overrides = overrides == LimitOverrides.None
                 ? null

@@ -97,8 +97,8 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
             },
             null, call.RequestAborted);
         if (outcome.Error is { } refusal) return ManagementErrors.ToProblem(refusal);
-        var told = made!.Secrets.Contains(fresh) ? fresh : null;
-        return ApiResponse.Json(EndpointForm.From(made, told), TenantJson.Default.EndpointForm);
+        var newSecret = made!.Secrets.Contains(fresh) ? fresh : null;
+        return ApiResponse.Json(EndpointForm.From(made, newSecret), TenantJson.Default.EndpointForm);
     }
 
     private static string GenerateSecret() =>

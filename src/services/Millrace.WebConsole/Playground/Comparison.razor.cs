@@ -56,12 +56,12 @@ public sealed partial class Comparison
     {
         // The slider needs two images that line up, so "before" is the source with only the geometry applied.
         var before = query.Keep(ParameterGroup.Geometry).With("format", "png");
-        List<TransformQuery> wanted = Photo.IsInBrowser
+        List<TransformQuery> queries = Photo.IsInBrowser
             ? [query]
             : [query, before, .. Formats.Select(query.WithFormat)];
         _outcomes = _outcomes.Where(each => each.Value.Error is null)
-            .IntersectBy(wanted.Select(GetKey), each => each.Key).ToDictionary();
-        foreach (var each in wanted)
+            .IntersectBy(queries.Select(GetKey), each => each.Key).ToDictionary();
+        foreach (var each in queries)
         {
             var outcome = Find(each) ?? await ConvertAsync(Photo, each);
             if (run != _run) return;

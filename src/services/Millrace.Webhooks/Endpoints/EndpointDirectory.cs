@@ -55,8 +55,8 @@ public sealed class EndpointDirectory
     private IReadOnlyList<WebhookSecret> GetSecrets(WebhookEndpoint endpoint)
     {
         if (_tenants is null) return _secrets[(endpoint.Tenant, endpoint.Name)];
-        var told = _tenants.GetExtras(endpoint.Tenant)?.Endpoints.FirstOrDefault(each => each.Name == endpoint.Name);
-        return told is null ? [] : [.. told.Secrets.Select(WebhookSecret.Parse).OfType<WebhookSecret>()];
+        var current = _tenants.GetExtras(endpoint.Tenant)?.Endpoints.FirstOrDefault(each => each.Name == endpoint.Name);
+        return current is null ? [] : [.. current.Secrets.Select(WebhookSecret.Parse).OfType<WebhookSecret>()];
     }
 
     private static WebhookSecret ReadFile(string path)

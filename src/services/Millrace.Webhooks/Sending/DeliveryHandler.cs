@@ -98,7 +98,7 @@ internal sealed partial class DeliveryHandler(
             await FailOrDeferAsync(pending, cancellationToken);
             return;
         }
-        if (!endpoint.Events.Any(wanted => wanted.ToTypeName() == pending.Delivery.Type))
+        if (!endpoint.Events.Any(each => each.ToTypeName() == pending.Delivery.Type))
         {
             // No delivery is stored, so an edge would otherwise consider the webhook lost.
             await jobs.MarkClosedAsync(pending.Delivery.Tenant, pending.Delivery.Id, cancellationToken);

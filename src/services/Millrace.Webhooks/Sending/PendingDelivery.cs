@@ -19,13 +19,13 @@ internal sealed record PendingDelivery(
     /// <summary>Creates a pending delivery with no attempts.</summary>
     public static WebhookDelivery CreateDelivery(JobRecord record, JobOutcome outcome, WebhookResolution choice)
     {
-        var told = WebhookEvents.From(outcome);
+        var kind = WebhookEvents.From(outcome);
         return new WebhookDelivery
         {
             Id = record.Id,
             Tenant = record.Tenant,
-            MessageId = WebhookEvents.GetMessageId(record.Id, told),
-            Type = told.ToTypeName(),
+            MessageId = WebhookEvents.GetMessageId(record.Id, kind),
+            Type = kind.ToTypeName(),
             Endpoint = choice.Endpoint?.Name ?? "",
             State = DeliveryState.Pending,
             BegunAt = outcome.FinishedAt,

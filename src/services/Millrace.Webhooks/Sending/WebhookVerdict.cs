@@ -58,6 +58,6 @@ internal static class WebhookRetries
     {
         if (tries > Delays.Length) return null;
         var wait = Delays[Math.Max(1, tries) - 1] * (1 + (JitterMax * chance));
-        return verdict.Wait is { } wanted && wanted > wait ? wanted : wait;
+        return verdict.Wait is { } requested && requested > wait ? requested : wait;
     }
 }

@@ -57,14 +57,14 @@ internal sealed class EdgeSession : IAsyncDisposable
 
     /// <summary>Opens a session by connecting, sending the hello message and waiting for the welcome message.</summary>
     /// <param name="self">The worker identity sent in the hello message.</param>
-    /// <param name="told">
+    /// <param name="onPace">
     /// Called with each relative slowness value that the edge reports, and once with null when the session ends.
     /// </param>
     /// <exception cref="IOException">
     /// The edge is unreachable, rejects the secret or does not send a welcome message.
     /// </exception>
     public static async Task<EdgeSession> OpenAsync(
-        Uri edge, WorkerIdentity self, EdgeConnector connector, EdgeLinkOptions options, Action<double?> told,
+        Uri edge, WorkerIdentity self, EdgeConnector connector, EdgeLinkOptions options, Action<double?> onPace,
         TimeProvider time, CancellationToken cancellationToken)
     {
         var session = new EdgeSession(connector, options, time);
@@ -79,7 +79,7 @@ internal sealed class EdgeSession : IAsyncDisposable
             if (exception is WebSocketException or HttpRequestException) throw session.CreateOpenException(exception);
             throw;
         }
-        session._listening = session.ListenAsync(told);
+        session._listening = session.ListenAsync(onPace);
         return session;
     }
 
@@ -159,7 +159,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         }
     }
 
-    private async Task ListenAsync(Action<double?> told)
+    private async Task ListenAsync(Action<double?> onPace)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(_end.Token, _silence.Token);
         try
@@ -167,7 +167,7 @@ internal sealed class EdgeSession : IAsyncDisposable
             // Unknown messages from a newer edge are ignored.
             while (await ReceiveAsync(linked.Token) is { } text)
             {
-                if (SessionMessages.ParsePace(text) is { } pace) told(pace);
+                if (SessionMessages.ParsePace(text) is { } pace) onPace(pace);
             }
         }
         catch (Exception exception) when (IsConnectionFailure(exception))
@@ -175,7 +175,7 @@ internal sealed class EdgeSession : IAsyncDisposable
             // The connection was lost or a timeout elapsed.
         }
         Abort();
-        told(null);
+        onPace(null);
     }
 
     private void Abort()

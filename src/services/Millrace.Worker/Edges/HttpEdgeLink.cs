@@ -231,9 +231,9 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
 
     private void OnPaceReported(string edge, double? pace)
     {
-        if (pace is { } told)
+        if (pace is { } known)
         {
-            _paces.Update(edge, told);
+            _paces.Update(edge, known);
             return;
         }
         // The next session at this address may be with a restarted edge that has a different clock.
@@ -252,7 +252,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         _acceptance?.Reject();
         lock (_lock)
         {
-            if (_secretErrorLoggedAt is { } told && _time.GetElapsedTime(told) < SecretErrorLogInterval) return;
+            if (_secretErrorLoggedAt is { } last && _time.GetElapsedTime(last) < SecretErrorLogInterval) return;
             _secretErrorLoggedAt = _time.GetTimestamp();
         }
         LogSecretRefused(edge);

@@ -205,13 +205,14 @@ internal sealed partial class LeaseHandler(
 
     private LeaseResult HandleUnsupportedLane(Lane lane)
     {
-        bool tell;
+        bool shouldLog;
         lock (_lock)
         {
-            tell = _unsupportedLaneLoggedAt is not { } told || time.GetElapsedTime(told) >= UnsupportedLaneLogInterval;
-            if (tell) _unsupportedLaneLoggedAt = time.GetTimestamp();
+            shouldLog = _unsupportedLaneLoggedAt is not { } last
+                || time.GetElapsedTime(last) >= UnsupportedLaneLogInterval;
+            if (shouldLog) _unsupportedLaneLoggedAt = time.GetTimestamp();
         }
-        if (tell) LogForeign(lane.Name(), _options.ForeignDelay);
+        if (shouldLog) LogForeign(lane.Name(), _options.ForeignDelay);
         return LeaseResult.Release(LeaseOutcome.Released, jitter.Around(_options.ForeignDelay));
     }
 

@@ -24,8 +24,8 @@ internal sealed partial class PendingStrikes(
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Guid, Strike> _strikes = [];
-    private readonly Channel<(PoisonEvent Happened, TaskCompletionSource? Stored)> _backlog =
-        Channel.CreateUnbounded<(PoisonEvent Happened, TaskCompletionSource? Stored)>();
+    private readonly Channel<(PoisonEvent Event, TaskCompletionSource? Stored)> _backlog =
+        Channel.CreateUnbounded<(PoisonEvent Event, TaskCompletionSource? Stored)>();
 
     /// <summary>Raised after the buffer has changed. Handlers must not block or throw.</summary>
     public event Action? Changed;
@@ -92,11 +92,11 @@ internal sealed partial class PendingStrikes(
     /// </summary>
     /// <returns>The new status of the event's fingerprint in the ledger.</returns>
     /// <exception cref="OperationCanceledException">The wait was cancelled. The event may still be stored.</exception>
-    public async Task<PoisonVerdict> AddToLedgerAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    public async Task<PoisonVerdict> AddToLedgerAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
-        var strike = (happened as PoisonEvent.Struck)?.Strike;
+        var strike = (poisonEvent as PoisonEvent.Struck)?.Strike;
         var wasPast = IsOverBudget(strike);
-        var verdict = await ledger.AddAsync(happened, cancellationToken).WaitAsync(cancellationToken);
+        var verdict = await ledger.AddAsync(poisonEvent, cancellationToken).WaitAsync(cancellationToken);
         if (!wasPast && IsOverBudget(strike)) LogBudgetSpent(strike!.Tenant, strike.Work!.Value);
         return verdict;
     }
@@ -113,8 +113,8 @@ internal sealed partial class PendingStrikes(
                 // Awaiting the channel directly, one item at a time, keeps the loop in the caller's synchronization
                 // context.
                 if (!_backlog.Reader.TryRead(out var next)) continue;
-                if (!await StoreAsync(next.Happened, stoppingToken)) LogLost(next.Happened.Subject);
-                if (next.Happened is PoisonEvent.Struck struck) Remove(struck.Strike);
+                if (!await StoreAsync(next.Event, stoppingToken)) LogLost(next.Event.Subject);
+                if (next.Event is PoisonEvent.Struck struck) Remove(struck.Strike);
                 next.Stored?.TrySetResult();
             }
         }
@@ -124,30 +124,30 @@ internal sealed partial class PendingStrikes(
         }
     }
 
-    private async Task<bool> StoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    private async Task<bool> StoreAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         var backoff = new Backoff(FirstBackoff, LastBackoff);
         for (var tries = 0; tries < AttemptsMax; tries++)
         {
-            if (await TryStoreAsync(happened, cancellationToken)) return true;
+            if (await TryStoreAsync(poisonEvent, cancellationToken)) return true;
             await Task.Delay(jitter.Around(backoff.Next()), time, cancellationToken);
         }
         return false;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "The write is retried after any ledger exception.")]
-    private async Task<bool> TryStoreAsync(PoisonEvent happened, CancellationToken cancellationToken)
+    private async Task<bool> TryStoreAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(options.Value.StrikeTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            await AddToLedgerAsync(happened, linked.Token);
+            await AddToLedgerAsync(poisonEvent, linked.Token);
             return true;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            LogAgain(happened.Subject, exception);
+            LogAgain(poisonEvent.Subject, exception);
             return false;
         }
     }

@@ -9,7 +9,7 @@ namespace Millrace.Worker.Scheduling;
 /// converted in isolation holds only a quarantine slot. Not thread-safe.
 /// </summary>
 /// <param name="wait">Cancels waits for a slot.</param>
-/// <param name="patience">
+/// <param name="waitMax">
 /// The limit on the total time spent waiting for slots, after which another worker should get the ticket. Time spent
 /// fetching or converting is excluded, because another worker would need the same time.
 /// </param>
@@ -18,7 +18,7 @@ namespace Millrace.Worker.Scheduling;
 /// when the image moves to quarantine.
 /// </param>
 internal sealed class KernelSlot(
-    KernelSlots all, Lane lane, TimeProvider time, CancellationToken wait, TimeSpan? patience = null,
+    KernelSlots all, Lane lane, TimeProvider time, CancellationToken wait, TimeSpan? waitMax = null,
     LanePermit? lent = null) : IDisposable
 {
     private readonly bool _isLent = lent is not null;
@@ -112,7 +112,7 @@ internal sealed class KernelSlot(
 
     private async Task<T> WaitAsync<T>(Func<CancellationToken, Task<T>> enter)
     {
-        if (patience is not { } limit) return await enter(wait);
+        if (waitMax is not { } limit) return await enter(wait);
         var start = time.GetTimestamp();
         using var timeout = new CancellationTokenSource(_waited < limit ? limit - _waited : TimeSpan.Zero, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, wait);

@@ -39,13 +39,13 @@ internal static class BigTiffHeader
         return ImageHeader.Create(ImageFormat.Tiff, (long)width, (long)height, pages);
     }
 
-    private static ulong? ReadDimension(ByteReader reader, ulong directory, ushort wanted)
+    private static ulong? ReadDimension(ByteReader reader, ulong directory, ushort targetTag)
     {
         reader.TryUInt64((long)directory, out var entries);
         for (var i = 0; i < (int)entries; i++)
         {
             var entry = (long)directory + 8 + (i * EntrySize);
-            if (!reader.TryUInt16(entry, out var tag) || tag != wanted) continue;
+            if (!reader.TryUInt16(entry, out var tag) || tag != targetTag) continue;
             reader.TryUInt16(entry + 2, out var type);
             if (type == Short && reader.TryUInt16(entry + 12, out var small)) return small;
             if (type == Long && reader.TryUInt32(entry + 12, out var middle)) return middle;

@@ -77,9 +77,9 @@ internal static class CameraRaw
         || (ReadValues(reader, directory, CompressionTag) is [var compression] && Compressions.Contains(compression));
 
     // Reads one 16-bit value, or the first 32-bit values of a tag. For other types, only the count is meaningful.
-    private static List<uint> ReadValues(ByteReader reader, long directory, ushort wanted)
+    private static List<uint> ReadValues(ByteReader reader, long directory, ushort tag)
     {
-        if (TiffHeader.FindEntry(reader, directory, wanted) is not { } entry) return [];
+        if (TiffHeader.FindEntry(reader, directory, tag) is not { } entry) return [];
         reader.TryUInt16(entry + 2, out var type);
         reader.TryUInt32(entry + 4, out var count);
         if (type == Short) return reader.TryUInt16(entry + 8, out var small) ? [small] : [];

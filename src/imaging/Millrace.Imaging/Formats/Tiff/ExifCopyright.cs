@@ -69,13 +69,13 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
             .Select(field => (field.Tag, Encoding.UTF8.GetBytes(field.Text + '\0'))),
     ];
 
-    private static string? ReadField(ByteReader reader, ushort wanted)
+    private static string? ReadField(ByteReader reader, ushort target)
     {
         if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var count)) return null;
         for (var at = first + 2L; count > 0 && reader.TryUInt32(at + 8, out var offset); count--, at += EntryBytes)
         {
             // A value of up to four bytes is stored in place of its offset.
-            if (reader.TryUInt16(at, out var tag) && tag == wanted && reader.TryUInt32(at + 4, out var length))
+            if (reader.TryUInt16(at, out var tag) && tag == target && reader.TryUInt32(at + 4, out var length))
                 return Decode(reader.Slice(length <= 4 ? at + 8 : offset, length));
         }
         return null;

@@ -47,14 +47,14 @@ internal static class TiffHeader
         ProbeError.Damaged($"The first page of the TIFF file does not specify a {side}.");
 
     /// <summary>Returns the offset of the first entry with the given tag in a directory.</summary>
-    public static long? FindEntry(ByteReader reader, long directory, ushort wanted)
+    public static long? FindEntry(ByteReader reader, long directory, ushort targetTag)
     {
         reader.TryUInt16(directory, out var entries);
         for (var i = 0; i < entries; i++)
         {
             var entry = directory + 2 + (i * TiffEntry.Bytes);
             if (!reader.TryUInt16(entry, out var tag)) break;
-            if (tag == wanted) return entry;
+            if (tag == targetTag) return entry;
         }
         return null;
     }

@@ -75,9 +75,9 @@ internal static class Mp4Index
             var size = declared switch { 0 => file.Length - start, 1 => ReadNumber(header, 8, true), _ => declared };
             if (size < 8) break;
             position += size;
-            var isWanted = header[4..].StartsWith(kind);
-            var box = isWanted || readsOthers || IsParsed(header[4..]) ? file.Read(start, size) : [];
-            if (isWanted) return box.Length == size ? new ByteReader(box).From(declared == 1 ? LongHeader : 8) : [];
+            var isTarget = header[4..].StartsWith(kind);
+            var box = isTarget || readsOthers || IsParsed(header[4..]) ? file.Read(start, size) : [];
+            if (isTarget) return box.Length == size ? new ByteReader(box).From(declared == 1 ? LongHeader : 8) : [];
         }
         return [];
     }

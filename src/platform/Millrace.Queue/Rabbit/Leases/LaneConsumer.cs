@@ -39,23 +39,23 @@ internal sealed partial class LaneConsumer(
     {
         while (!cancellationToken.IsCancellationRequested)
         {
-            var wanted = prefetch();
-            if (await TrySubscribeAsync(wanted, cancellationToken) is not { } subscription)
+            var prefetchCount = prefetch();
+            if (await TrySubscribeAsync(prefetchCount, cancellationToken) is not { } subscription)
             {
                 _nodes.RecordFailure();
                 await WaitAsync(Task.Delay(CheckInterval, time, cancellationToken));
                 continue;
             }
-            await WaitUntilResubscribeAsync(subscription, wanted, cancellationToken);
+            await WaitUntilResubscribeAsync(subscription, prefetchCount, cancellationToken);
             if (subscription.Lost.IsCompleted) await HandleLostAsync(subscription);
             else await RetireAsync(subscription, cancellationToken.IsCancellationRequested);
         }
     }
 
     private async Task WaitUntilResubscribeAsync(
-        LaneSubscription subscription, ushort wanted, CancellationToken cancellationToken)
+        LaneSubscription subscription, ushort prefetchCount, CancellationToken cancellationToken)
     {
-        while (!subscription.Lost.IsCompleted && prefetch() == wanted && !IsIdleOrStalled(subscription)
+        while (!subscription.Lost.IsCompleted && prefetch() == prefetchCount && !IsIdleOrStalled(subscription)
             && !cancellationToken.IsCancellationRequested)
         {
             await WaitAsync(Task.WhenAny(subscription.Lost, Task.Delay(CheckInterval, time, cancellationToken)));
@@ -111,7 +111,7 @@ internal sealed partial class LaneConsumer(
         return arrived(subscription, delivery);
     }
 
-    private async Task<LaneSubscription?> TrySubscribeAsync(ushort wanted, CancellationToken cancellationToken)
+    private async Task<LaneSubscription?> TrySubscribeAsync(ushort prefetchCount, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource();
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
@@ -120,7 +120,7 @@ internal sealed partial class LaneConsumer(
             var node = await SelectNodeAsync(cancellationToken);
             limit.CancelAfter(SubscribeTimeout);
             var subscription = await LaneSubscription.OpenAsync(
-                node, queue, wanted, OnDeliveryAsync, options, time, linked.Token);
+                node, queue, prefetchCount, OnDeliveryAsync, options, time, linked.Token);
             broker.Metrics.RecordSubscription();
             return open.TryAdd(subscription) ? subscription : null;
         }

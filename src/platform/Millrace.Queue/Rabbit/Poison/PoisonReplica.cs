@@ -38,22 +38,22 @@ internal sealed class PoisonReplica(PoisonRules rules)
     /// <exception cref="ArgumentException">
     /// The event is invalid. It could never be read back and would block all later events.
     /// </exception>
-    public Task<PoisonState> AddAsync(PoisonEvent happened)
+    public Task<PoisonState> AddAsync(PoisonEvent poisonEvent)
     {
-        if (PoisonEventSerializer.Read(PoisonEventSerializer.Write(happened)).Error is { } reason)
-            throw new ArgumentException(reason, nameof(happened));
+        if (PoisonEventSerializer.Read(PoisonEventSerializer.Write(poisonEvent)).Error is { } reason)
+            throw new ArgumentException(reason, nameof(poisonEvent));
         lock (_lock)
         {
-            if (_stored.HasApplied(happened.EventId)) return Task.FromResult(_stored);
-            if (_pending.TryGetValue(happened.EventId, out var pending)) return pending.Stored.Task;
-            SetKnown(_known.Apply(happened));
+            if (_stored.HasApplied(poisonEvent.EventId)) return Task.FromResult(_stored);
+            if (_pending.TryGetValue(poisonEvent.EventId, out var pending)) return pending.Stored.Task;
+            SetKnown(_known.Apply(poisonEvent));
             if (_pending.Count >= PendingMax)
             {
                 throw new IOException(
                     $"{PendingMax} events are already waiting to be written to the poison ledger.");
             }
-            pending = new PendingEvent(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
-            _pending.Add(happened.EventId, pending);
+            pending = new PendingEvent(poisonEvent, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _pending.Add(poisonEvent.EventId, pending);
             _added.TrySetResult();
             return pending.Stored.Task;
         }
@@ -81,7 +81,7 @@ internal sealed class PoisonReplica(PoisonRules rules)
         {
             (_stored, _isCaughtUp) = (new PoisonState(rules), false);
             var reading = ++_reading;
-            return happened => Read(reading, happened);
+            return poisonEvent => Read(reading, poisonEvent);
         }
     }
 
@@ -95,10 +95,11 @@ internal sealed class PoisonReplica(PoisonRules rules)
         lock (_lock)
         {
             var lost = FindLostEvents(now - rules.EventLifetime);
-            _history = new(_history.Where(happened => _stored.HasApplied(happened.EventId)));
+            _history = new(_history.Where(poisonEvent => _stored.HasApplied(poisonEvent.EventId)));
             var pending = new OrderedDictionary<Guid, PendingEvent>();
-            foreach (var happened in lost)
-                pending[happened.EventId] = new(happened, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            foreach (var poisonEvent in lost)
+                pending[poisonEvent.EventId] =
+                    new(poisonEvent, new(TaskCreationOptions.RunContinuationsAsynchronously));
             foreach (var (id, local) in _pending) pending[id] = local;
             (_pending, _isCaughtUp) = (pending, true);
             SetKnown(_pending.Values.Aggregate(_stored, (state, next) => state.Apply(next.Event)));
@@ -111,11 +112,12 @@ internal sealed class PoisonReplica(PoisonRules rules)
     private List<PoisonEvent> FindLostEvents(DateTimeOffset expiredAt)
     {
         var (lost, released) = (new List<PoisonEvent>(), new HashSet<Fingerprint>());
-        foreach (var happened in _history.Reverse())
+        foreach (var poisonEvent in _history.Reverse())
         {
-            var isStored = _stored.HasApplied(happened.EventId);
-            if (isStored && happened is PoisonEvent.Released) released.Add(happened.Subject);
-            if (!isStored && happened.Time > expiredAt && !released.Contains(happened.Subject)) lost.Add(happened);
+            var isStored = _stored.HasApplied(poisonEvent.EventId);
+            if (isStored && poisonEvent is PoisonEvent.Released) released.Add(poisonEvent.Subject);
+            if (!isStored && poisonEvent.Time > expiredAt && !released.Contains(poisonEvent.Subject))
+                lost.Add(poisonEvent);
         }
         lost.Reverse();
         return lost;
@@ -128,18 +130,18 @@ internal sealed class PoisonReplica(PoisonRules rules)
         Changed?.Invoke();
     }
 
-    private void Read(int reading, PoisonEvent happened)
+    private void Read(int reading, PoisonEvent poisonEvent)
     {
         lock (_lock)
         {
             if (reading != _reading) return;
-            _stored = _stored.Apply(happened);
-            _pending.Remove(happened.EventId, out var pending);
-            if (pending is not null || !_known.HasApplied(happened.EventId)) _history.Enqueue(happened);
+            _stored = _stored.Apply(poisonEvent);
+            _pending.Remove(poisonEvent.EventId, out var pending);
+            if (pending is not null || !_known.HasApplied(poisonEvent.EventId)) _history.Enqueue(poisonEvent);
             if (_history.Count > HistoryMax) _history.Dequeue();
             // Local events were applied before they appeared in the stream. Once none are pending, use the state built
             // in stream order, so that all processes agree.
-            SetKnown(_isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(happened));
+            SetKnown(_isCaughtUp && _pending.Count == 0 ? _stored : _known.Apply(poisonEvent));
             pending?.Stored.SetResult(_stored);
         }
     }

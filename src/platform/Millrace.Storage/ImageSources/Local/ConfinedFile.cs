@@ -15,7 +15,7 @@ internal static partial class ConfinedFile
     private const int CloseOnExec = 0x80000;
     private const int EmptyPath = 0x1000;
     private const int ReadAccess = 4;
-    private const uint TypeWanted = 1;
+    private const uint TypeField = 1;
     private const int StatBytes = 256;
     private const int ModeOffset = 28;
     private const int TypeMask = 0xF000;
@@ -79,7 +79,7 @@ internal static partial class ConfinedFile
     private static bool IsRegular(SafeFileHandle file)
     {
         Span<byte> stat = stackalloc byte[StatBytes];
-        if (Stat(file, "", EmptyPath, TypeWanted, stat) != 0)
+        if (Stat(file, "", EmptyPath, TypeField, stat) != 0)
             throw new IOException($"Cannot read a file's type: {Marshal.GetLastPInvokeErrorMessage()}.");
         return (MemoryMarshal.Read<ushort>(stat[ModeOffset..]) & TypeMask) == RegularFile;
     }

@@ -166,20 +166,20 @@ internal sealed partial class JobAcceptance(
     {
         // Existing objects come from an earlier attempt at the same job. The idempotency entry has verified the
         // payload hash.
-        var wanted = draft.ToRecord(time.GetUtcNow());
-        var source = await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
+        var proposed = draft.ToRecord(time.GetUtcNow());
+        var source = await store.PutAsync(proposed.Source.Key, draft.Source.Bytes, PutMode.Create, cancellationToken);
         if (draft.Watermark is { } mark)
-            await store.PutAsync(wanted.Watermark!.Key, mark.Bytes, PutMode.Create, cancellationToken);
-        var put = await objects.CreateAsync(wanted, cancellationToken);
+            await store.PutAsync(proposed.Watermark!.Key, mark.Bytes, PutMode.Create, cancellationToken);
+        var put = await objects.CreateAsync(proposed, cancellationToken);
         var record = put == PutOutcome.Stored
-            ? wanted
-            : await objects.GetRecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? wanted;
+            ? proposed
+            : await objects.GetRecordAsync(draft.Tenant, draft.Id, cancellationToken) ?? proposed;
 
         // An earlier attempt may have fetched a different image from the URL than the one in the record.
         if (source == PutOutcome.Exists && draft.SourceUrl is not null
             && record.Source.ContentHash == draft.Source.ContentHash)
         {
-            await store.PutAsync(wanted.Source.Key, draft.Source.Bytes, PutMode.Replace, cancellationToken);
+            await store.PutAsync(proposed.Source.Key, draft.Source.Bytes, PutMode.Replace, cancellationToken);
         }
         return record;
     }

@@ -47,7 +47,7 @@ internal sealed partial class PurgeEndpoint(
             : RejectAsync(context, StatusCodes.Status503ServiceUnavailable,
                 "The disk cache cannot delete images at the moment. Retry shortly."));
 
-        string? Text(string wanted) => query[wanted].ToString() is { Length: > 0 } text ? text : null;
+        string? Text(string parameter) => query[parameter].ToString() is { Length: > 0 } text ? text : null;
     }
 
     // In open mode, every valid name is a tenant. With a site, no URL belongs to the server's own tenant.

@@ -58,9 +58,9 @@ internal sealed record SourceRead(IByteGrant Memory)
     public async Task<SourceFetchResult> ReadRangeAsync(
         Stream content, long? length, SourceVersion version, CancellationToken cancellationToken)
     {
-        var (offset, wanted) = (Range!.Value.Offset, Range.Value.Length!.Value);
+        var (offset, rangeLength) = (Range!.Value.Offset, Range.Value.Length!.Value);
         // Only the first request can go past the end, because it is sent before the length is known.
-        var bytes = new byte[offset == 0 ? Math.Min(wanted, length ?? 0) : wanted];
+        var bytes = new byte[offset == 0 ? Math.Min(rangeLength, length ?? 0) : rangeLength];
         await content.ReadExactlyAsync(bytes, cancellationToken);
         return new SourceFetchResult.Part(bytes, version, length ?? 0);
     }

@@ -23,8 +23,8 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
     {
         get
         {
-            var told = workers();
-            return told.Count > 0 && told.All(IsMismatch)
+            var reported = workers();
+            return reported.Count > 0 && reported.All(IsMismatch)
                 ? Problem.Create(
                     ProblemKinds.StoreUnavailable, "No connected worker uses this server's object store.") with
                 {
@@ -35,12 +35,12 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
     }
 
     /// <summary>Returns whether a worker is known to have a different store or no store.</summary>
-    public bool IsMismatch(string? told)
+    public bool IsMismatch(string? reported)
     {
-        if (told is null or StoreIdentity.Unread || mine.Text == StoreIdentity.Unread) return false;
+        if (reported is null or StoreIdentity.Unread || mine.Text == StoreIdentity.Unread) return false;
 
         // The store gets a new ID if a process starts after the ID's object was deleted.
-        return told != mine.Text && told != mine.Latest;
+        return reported != mine.Text && reported != mine.Latest;
     }
 
     /// <summary>
@@ -50,9 +50,9 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
     {
         get
         {
-            var told = workers();
-            if (told.Any(IsMismatch)) return "differs";
-            return told.Any(one => one is null or StoreIdentity.Unread) ? "unverified" : "same";
+            var reported = workers();
+            if (reported.Any(IsMismatch)) return "differs";
+            return reported.Any(one => one is null or StoreIdentity.Unread) ? "unverified" : "same";
         }
     }
 }

@@ -11,14 +11,14 @@ internal sealed class LogRateLimit(int perSecond, TimeProvider time)
     private long _suppressed;
 
     /// <summary>Returns whether another entry may be logged in the current second.</summary>
-    /// <param name="untold">
+    /// <param name="suppressed">
     /// The number of entries suppressed since the previous successful call, or 0 if this call fails.
     /// </param>
-    public bool TryAcquire(out long untold)
+    public bool TryAcquire(out long suppressed)
     {
         lock (_lock)
         {
-            untold = 0;
+            suppressed = 0;
             if (time.GetElapsedTime(_began) >= Second) (_began, _taken) = (time.GetTimestamp(), 0);
             if (_taken >= perSecond)
             {
@@ -26,7 +26,7 @@ internal sealed class LogRateLimit(int perSecond, TimeProvider time)
                 return false;
             }
             _taken++;
-            (untold, _suppressed) = (_suppressed, 0);
+            (suppressed, _suppressed) = (_suppressed, 0);
             return true;
         }
     }

@@ -58,8 +58,8 @@ internal sealed partial class RequestLog(
     {
         var reason = GetFailureReason(context, facts);
         if (reason is null && !IsSampled(context.TraceIdentifier)) return;
-        if (!GetLimit(reason, context.Response.StatusCode).TryAcquire(out var untold)) return;
-        if (untold > 0) LogUntold(untold);
+        if (!GetLimit(reason, context.Response.StatusCode).TryAcquire(out var suppressed)) return;
+        if (suppressed > 0) LogUntold(suppressed);
         var (client, source) = GetDetails(context, facts, hasFailed: reason is not null);
         LogRequest(
             context.TraceIdentifier, GetTenant(context), context.Request.Method, GetRoutePattern(context),
