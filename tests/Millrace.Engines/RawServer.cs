@@ -3,10 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
-namespace Millrace.Servers.Tests.Hosts;
+namespace Millrace.Engines;
 
-/// <summary>A loopback server that gives a test control of each TCP connection.</summary>
-internal sealed class RawServer : IDisposable
+/// <summary>A loopback server that gives a test control of each TCP connection, for what HTTP forbids.</summary>
+public sealed class RawServer : IDisposable
 {
     private readonly TcpListener _listener;
     private readonly ConcurrentQueue<Socket> _accepted = [];
