@@ -23,6 +23,14 @@ public sealed class RawServer : IDisposable
 
     public int Connections => _accepted.Count;
 
+    /// <summary>Starts a server that sends any text as its response, and then closes the connection.</summary>
+    public static RawServer RespondAndClose(string response) => new(async stream =>
+    {
+        await ReadRequestAsync(stream);
+        await stream.WriteAsync(Encoding.UTF8.GetBytes(response));
+        stream.Socket.Close();
+    });
+
     public static async Task ReadRequestAsync(Stream stream)
     {
         using var reader = new StreamReader(stream, leaveOpen: true);

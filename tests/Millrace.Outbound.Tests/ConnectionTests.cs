@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Millrace.Engines;
 
 namespace Millrace.Outbound.Tests;
 
@@ -16,7 +17,7 @@ public sealed class ConnectionTests
     [Fact]
     public async Task Send_WhenFirstAddressDoesNotRespond_UsesSecondAddress()
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         var first = new IPEndPoint(IPAddress.Parse("127.0.0.2"), receiver.Port);
 
         // One unaccepted connection fills the listen backlog, so later connection attempts get no response.
@@ -35,7 +36,7 @@ public sealed class ConnectionTests
     [Fact]
     public async Task Send_WhenFirstAddressRefusesConnection_UsesSecondAddress()
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Local, (_, _) => Task.FromResult<IPAddress[]>(
             [IPAddress.Parse("127.0.0.2"), IPAddress.Loopback]));
 
@@ -48,13 +49,13 @@ public sealed class ConnectionTests
     public async Task Send_ThroughProxy_PassesHostNameWithoutResolving()
     {
         var asked = new List<string>();
-        await using var proxy = await Receiver.StartAsync(context =>
+        await using var proxy = await StubServer.StartAsync(context =>
         {
             asked.Add($"{context.Request.Method} {context.Request.Host}");
             if (HttpMethods.IsConnect(context.Request.Method)) context.Response.StatusCode = 403;
             return Task.CompletedTask;
         });
-        var options = new OutboundOptions { AllowHttp = true, Proxy = proxy.Address.AbsoluteUri };
+        var options = new OutboundOptions { AllowHttp = true, Proxy = proxy.Endpoint.AbsoluteUri };
         using var client = Client(options, (host, _) => throw new InvalidOperationException(host));
 
         using var plain = await SendAsync(client, "http://hooks.example:8080/");

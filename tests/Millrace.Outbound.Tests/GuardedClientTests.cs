@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
+using Millrace.Engines;
 
 namespace Millrace.Outbound.Tests;
 
@@ -21,14 +22,14 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_ToAllowedAddress_ReturnsResponse()
     {
-        await using var receiver = await Receiver.StartAsync(context =>
+        await using var receiver = await StubServer.StartAsync(context =>
         {
             context.Response.Headers["X-Seen"] = context.Request.Headers.UserAgent;
             return context.Response.WriteAsync("hello");
         });
         using var client = Client(Local);
 
-        using var answer = await SendAsync(client, receiver.Address + "x", bodyBytesMax: 5);
+        using var answer = await SendAsync(client, receiver.Endpoint + "x", bodyBytesMax: 5);
 
         Assert.Equal(HttpStatusCode.OK, answer.Response!.Status);
         Assert.Equal("hello", await ReadAsync(answer));
@@ -40,7 +41,7 @@ public sealed class GuardedClientTests
     [InlineData("::1")]
     public async Task Send_WhenHostResolvesToForbiddenAddress_DoesNotConnect(string address)
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Public, (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse(address)]));
 
         using var answer = await SendAsync(client, $"http://hooks.example:{receiver.Port}/");
@@ -52,7 +53,7 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_WithDnsRebinding_NeverConnectsToUncheckedAddress()
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         var resolutions = 0;
         // Only the first lookup returns an allowed address, which exposes a client that resolves the name twice.
         using var client = Client(Second, (_, _) => Task.FromResult<IPAddress[]>(
@@ -70,7 +71,7 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_ResolvesOncePerConnection()
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         var resolutions = 0;
         using var client = Client(Local, (_, _) => Task.FromResult<IPAddress[]>(
             [++resolutions == 1 ? IPAddress.Loopback : IPAddress.Parse("127.0.0.2")]));
@@ -84,7 +85,7 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_WithAllowedAndForbiddenAddresses_UsesAllowedAddress()
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         using var client = Client(First, (_, _) => Task.FromResult<IPAddress[]>(
             [IPAddress.Parse("127.0.0.2"), IPAddress.IPv6Loopback, IPAddress.Loopback]));
 
@@ -100,7 +101,7 @@ public sealed class GuardedClientTests
     [InlineData("http://user@127.0.0.1:{0}/")]
     public async Task Send_WithForbiddenAddressInUrl_DoesNotConnect(string form)
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Public);
 
         using var answer = await SendAsync(client, string.Format(null, form, receiver.Port));
@@ -112,12 +113,12 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_WithRedirectsDisabled_ReturnsRedirect()
     {
-        await using var inner = await Receiver.StartAsync(_ => Task.CompletedTask);
-        var location = inner.Address.AbsoluteUri;
-        await using var receiver = await Receiver.StartAsync(context => RedirectAsync(context, location));
+        await using var inner = await StubServer.StartAsync(_ => Task.CompletedTask);
+        var location = inner.Endpoint.AbsoluteUri;
+        await using var receiver = await StubServer.StartAsync(context => RedirectAsync(context, location));
         using var client = Client(Local);
 
-        using var answer = await SendAsync(client, receiver.Address.AbsoluteUri);
+        using var answer = await SendAsync(client, receiver.Endpoint.AbsoluteUri);
 
         Assert.Equal(HttpStatusCode.Found, answer.Response?.Status);
         Assert.Equal(0, inner.Calls);
@@ -126,15 +127,15 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_WithRedirects_EnforcesLimit()
     {
-        await using var receiver = await Receiver.StartAsync(context =>
+        await using var receiver = await StubServer.StartAsync(context =>
         {
             var hops = int.Parse(context.Request.Path.Value!.Trim('/'), null);
             return hops == 0 ? Task.CompletedTask : RedirectAsync(context, $"/{hops - 1}");
         });
         using var client = Client(Local);
 
-        using var three = await SendAsync(client, receiver.Address + "3", redirectsMax: 3);
-        using var four = await SendAsync(client, receiver.Address + "4", redirectsMax: 3);
+        using var three = await SendAsync(client, receiver.Endpoint + "3", redirectsMax: 3);
+        using var four = await SendAsync(client, receiver.Endpoint + "4", redirectsMax: 3);
 
         Assert.Equal(HttpStatusCode.OK, three.Response?.Status);
         Assert.Equal(OutboundFaultKind.TooManyRedirects, four.Fault?.Kind);
@@ -148,11 +149,11 @@ public sealed class GuardedClientTests
     [InlineData("http://inner.example:9999/")]
     public async Task Send_WhenRedirectTargetIsForbidden_IsRejected(string location)
     {
-        await using var receiver = await Receiver.StartAsync(context => RedirectAsync(context, location));
+        await using var receiver = await StubServer.StartAsync(context => RedirectAsync(context, location));
         using var client = Client(First, (host, _) => Task.FromResult<IPAddress[]>(
             [host == "inner.example" ? IPAddress.Parse("127.0.0.4") : IPAddress.Loopback]));
 
-        using var answer = await SendAsync(client, receiver.Address.AbsoluteUri, redirectsMax: 3);
+        using var answer = await SendAsync(client, receiver.Endpoint.AbsoluteUri, redirectsMax: 3);
 
         Assert.Equal(OutboundFaultKind.Refused, answer.Fault?.Kind);
     }
@@ -160,14 +161,14 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Read_WhenBodyExceedsLimit_Throws()
     {
-        await using var receiver = await Receiver.StartAsync(async context =>
+        await using var receiver = await StubServer.StartAsync(async context =>
         {
             var block = new byte[64 * 1024];
             while (!context.RequestAborted.IsCancellationRequested)
                 await context.Response.Body.WriteAsync(block, context.RequestAborted);
         });
         using var client = Client(Local);
-        using var answer = await SendAsync(client, receiver.Address.AbsoluteUri, bodyBytesMax: 100_000);
+        using var answer = await SendAsync(client, receiver.Endpoint.AbsoluteUri, bodyBytesMax: 100_000);
 
         var copied = new MemoryStream();
         await Assert.ThrowsAsync<TooManyBytesException>(
@@ -179,13 +180,13 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Read_WithContentEncoding_DoesNotDecompress()
     {
-        await using var receiver = await Receiver.StartAsync(context =>
+        await using var receiver = await StubServer.StartAsync(context =>
         {
             context.Response.Headers.ContentEncoding = "gzip";
             return context.Response.WriteAsync("not really");
         });
         using var client = Client(Local);
-        using var answer = await SendAsync(client, receiver.Address.AbsoluteUri, bodyBytesMax: 100);
+        using var answer = await SendAsync(client, receiver.Endpoint.AbsoluteUri, bodyBytesMax: 100);
 
         Assert.Equal("not really", await ReadAsync(answer));
     }
@@ -193,10 +194,10 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_WhenTheReceiverHangs_TimesOut()
     {
-        await using var receiver = await Receiver.StartAsync(context => Hang(context.RequestAborted));
+        await using var receiver = await StubServer.StartAsync(context => Hang(context.RequestAborted));
         using var client = Client(Local);
 
-        using var answer = await SendAsync(client, receiver.Address.AbsoluteUri, timeout: Short);
+        using var answer = await SendAsync(client, receiver.Endpoint.AbsoluteUri, timeout: Short);
 
         Assert.Equal(OutboundFaultKind.TimedOut, answer.Fault?.Kind);
     }
@@ -205,7 +206,7 @@ public sealed class GuardedClientTests
     public async Task Send_WhenTheCallerCancels_Throws()
     {
         var heard = new TaskCompletionSource();
-        await using var receiver = await Receiver.StartAsync(context =>
+        await using var receiver = await StubServer.StartAsync(context =>
         {
             heard.SetResult();
             return Hang(context.RequestAborted);
@@ -213,7 +214,7 @@ public sealed class GuardedClientTests
         using var client = Client(Local);
         using var cancel = new CancellationTokenSource();
 
-        var sending = client.SendAsync(Call(receiver.Address.AbsoluteUri, Long, 0, 0), cancel.Token);
+        var sending = client.SendAsync(Call(receiver.Endpoint.AbsoluteUri, Long, 0, 0), cancel.Token);
         await heard.Task.WaitAsync(Long, TestContext.Current.CancellationToken);
         await cancel.CancelAsync();
 
@@ -226,47 +227,36 @@ public sealed class GuardedClientTests
     [InlineData("SSH-2.0-OpenSSH_9\r\n")]
     public async Task Send_WithTruncatedOrNonHttpResponse_ReportsBroken(string said)
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        using var stop = new CancellationTokenSource();
-        var serving = RespondAndCloseAsync(listener, said, stop.Token);
+        using var server = RawServer.RespondAndClose(said);
         using var client = Client(Local);
 
-        using var answer = await SendAsync(client, $"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/");
+        using var answer = await SendAsync(client, $"http://{server.Authority}/");
 
         Assert.Equal(OutboundFaultKind.Broken, answer.Fault?.Kind);
-        await stop.CancelAsync();
-        await serving;
     }
 
     [Fact]
     public async Task Send_WhenHeadersArriveSlowlyForever_TimesOut()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        using var stop = new CancellationTokenSource();
-        var serving = SendHeadersSlowlyAsync(listener, stop.Token);
+        using var server = new RawServer(SendHeadersSlowlyAsync);
         using var client = Client(Local);
 
-        using var answer = await SendAsync(
-            client, $"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}/", timeout: Short);
+        using var answer = await SendAsync(client, $"http://{server.Authority}/", timeout: Short);
 
         Assert.Equal(OutboundFaultKind.TimedOut, answer.Fault?.Kind);
-        await stop.CancelAsync();
-        await serving;
     }
 
     [Fact]
     public async Task Send_WhenHeadersAreTooLong_ReportsBroken()
     {
-        await using var receiver = await Receiver.StartAsync(context =>
+        await using var receiver = await StubServer.StartAsync(context =>
         {
             context.Response.Headers["X-Long"] = new string('a', 20_000);
             return Task.CompletedTask;
         });
         using var client = Client(Local);
 
-        using var answer = await SendAsync(client, receiver.Address.AbsoluteUri);
+        using var answer = await SendAsync(client, receiver.Endpoint.AbsoluteUri);
 
         Assert.Equal(OutboundFaultKind.Broken, answer.Fault?.Kind);
     }
@@ -299,7 +289,7 @@ public sealed class GuardedClientTests
     [Fact]
     public async Task Send_WithHttpsToPlainHttpServer_ReportsTlsFault()
     {
-        await using var receiver = await Receiver.StartAsync(_ => Task.CompletedTask);
+        await using var receiver = await StubServer.StartAsync(_ => Task.CompletedTask);
         using var client = Client(Local);
 
         using var answer = await SendAsync(client, $"https://127.0.0.1:{receiver.Port}/");
@@ -345,42 +335,14 @@ public sealed class GuardedClientTests
         await end.Task;
     }
 
-    // Accepts connections in a loop, because HttpClient retries a request without a body if it receives no response
-    // bytes.
-    private static async Task RespondAndCloseAsync(TcpListener listener, string said, CancellationToken stop)
+    // Ends with an exception when either side closes the connection.
+    private static async Task SendHeadersSlowlyAsync(Stream stream)
     {
-        try
+        await stream.WriteAsync("HTTP/1.1 200 OK\r\n"u8.ToArray());
+        for (var i = 0; ; i++)
         {
-            while (true)
-            {
-                using var client = await listener.AcceptTcpClientAsync(stop);
-                var stream = client.GetStream();
-                _ = await stream.ReadAsync(new byte[4096], stop);
-                await stream.WriteAsync(Encoding.ASCII.GetBytes(said), stop);
-            }
-        }
-        catch (Exception exception) when (exception is IOException or OperationCanceledException)
-        {
-            // The test has finished.
-        }
-    }
-
-    private static async Task SendHeadersSlowlyAsync(TcpListener listener, CancellationToken stop)
-    {
-        try
-        {
-            using var client = await listener.AcceptTcpClientAsync(stop);
-            var stream = client.GetStream();
-            await stream.WriteAsync("HTTP/1.1 200 OK\r\n"u8.ToArray(), stop);
-            for (var i = 0; ; i++)
-            {
-                await stream.WriteAsync(Encoding.ASCII.GetBytes($"X-{i}: a\r\n"), stop);
-                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, stop);
-            }
-        }
-        catch (Exception exception) when (exception is IOException or OperationCanceledException)
-        {
-            // The client closed the connection, or the test has finished.
+            await stream.WriteAsync(Encoding.ASCII.GetBytes($"X-{i}: a\r\n"));
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
         }
     }
 }

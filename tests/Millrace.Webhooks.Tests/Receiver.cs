@@ -1,23 +1,24 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Webhooks.Tests;
 
 /// <summary>A webhook receiver on a free loopback port that records every request.</summary>
-internal sealed class Receiver : IAsyncDisposable
+internal sealed class Receiver : StubServer
 {
-    private readonly WebApplication _app;
     private readonly Channel<ReceivedWebhook> _heard = Channel.CreateUnbounded<ReceivedWebhook>();
 
-    private Receiver(WebApplication app) => _app = app;
+    private Receiver(RequestDelegate respond) => App.Run(async context =>
+    {
+        await RecordAsync(context);
+        await respond(context);
+    });
 
-    public string Url { get; private set; } = "";
+    public string Url => Address + "/hook";
 
     /// <summary>All requests received so far.</summary>
     public ConcurrentQueue<ReceivedWebhook> All { get; } = [];
@@ -35,34 +36,11 @@ internal sealed class Receiver : IAsyncDisposable
         });
     }
 
-    public static async Task<Receiver> StartAsync(RequestDelegate answer)
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        var app = builder.Build();
-        var receiver = new Receiver(app);
-        app.Run(async context =>
-        {
-            await receiver.RecordAsync(context);
-            await answer(context);
-        });
-        await app.StartAsync(TestContext.Current.CancellationToken);
-        receiver.Url = app.Urls.Single() + "/hook";
-        return receiver;
-    }
+    public static Task<Receiver> StartAsync(RequestDelegate respond) => ListenAsync(new Receiver(respond));
 
     /// <summary>Waits for the next request.</summary>
     public Task<ReceivedWebhook> NextAsync() =>
         _heard.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask().Within();
-
-    public async ValueTask DisposeAsync()
-    {
-        using var now = new CancellationTokenSource();
-        await now.CancelAsync();
-        await _app.StopAsync(now.Token);
-        await _app.DisposeAsync();
-    }
 
     private async Task RecordAsync(HttpContext context)
     {

@@ -44,7 +44,7 @@ internal static class ImageUrlDrills
     private static async Task WarmUpAsync(DrillRegion region, CancellationToken cancellationToken)
     {
         await using var sources = await SourceServers.StartAsync(
-            HostNetwork.ClientAddress, region.Images, SourceMaxAgeSeconds, cancellationToken);
+            HostNetwork.ClientAddress, region.Images, SourceMaxAgeSeconds);
         var callers = await CallersAsync(region, "pictures warm-up", sources, cancellationToken);
         using var client = new ApiClient(() => region.EdgeAddresses);
         var compilation = CompilerMonitor.WaitUntilFinishedAsync(
@@ -70,7 +70,7 @@ internal static class ImageUrlDrills
         var perSecond = 4 * context.LoadScale;
         const int underWayMax = 100;
         await using var sources = await SourceServers.StartAsync(
-            HostNetwork.ClientAddress, context.Region.Images, SourceMaxAgeSeconds, cancellationToken);
+            HostNetwork.ClientAddress, context.Region.Images, SourceMaxAgeSeconds);
         var callers = await CallersAsync(
             context.Region, $"pictures {context.Random.Next()}", sources, cancellationToken);
         using var client = new ApiClient(() => context.Region.EdgeAddresses);

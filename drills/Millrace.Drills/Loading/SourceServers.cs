@@ -1,7 +1,7 @@
 using System.Globalization;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
+using System.Net;
 using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
 
 namespace Millrace.Drills.Loading;
 
@@ -17,7 +17,7 @@ internal sealed class SourceServers : IAsyncDisposable
     // Four files of the maximum source size fill a tenant's default quota of source memory. Smaller files do not.
     private readonly byte[] _largeFile = new byte[32 * 1024 * 1024];
     private readonly IReadOnlyList<TestImage> _images;
-    private readonly List<WebApplication> _servers = [];
+    private readonly List<StubServer> _servers = [];
     private readonly string _cacheControl;
     private int _hung;
     private int _failed;
@@ -32,24 +32,16 @@ internal sealed class SourceServers : IAsyncDisposable
     public int Failed => Volatile.Read(ref _failed);
 
     /// <summary>Ports of the healthy, hanging and failing servers, in that order.</summary>
-    public IReadOnlyList<int> Ports => [.. _servers.Select(server => new Uri(server.Urls.Single()).Port)];
+    public IReadOnlyList<int> Ports => [.. _servers.Select(server => server.Port)];
 
     /// <summary>Starts the servers.</summary>
     /// <param name="host">The local address to listen on.</param>
     /// <param name="images">Images that the healthy server serves as <c>/0.jpg</c>, <c>/1.jpg</c> and so on.</param>
-    public static async Task<SourceServers> StartAsync(
-        string host, IReadOnlyList<TestImage> images, int maxAgeSeconds, CancellationToken cancellationToken)
+    public static async Task<SourceServers> StartAsync(string host, IReadOnlyList<TestImage> images, int maxAgeSeconds)
     {
         var sources = new SourceServers(images, maxAgeSeconds);
-        foreach (var answer in new RequestDelegate[] { sources.ServeAsync, sources.HangAsync, sources.FailAsync })
-        {
-            var builder = WebApplication.CreateEmptyBuilder(new());
-            builder.WebHost.UseKestrelCore().UseUrls($"http://{host}:0");
-            var server = builder.Build();
-            server.Run(answer);
-            await server.StartAsync(cancellationToken);
-            sources._servers.Add(server);
-        }
+        foreach (var respond in new RequestDelegate[] { sources.ServeAsync, sources.HangAsync, sources.FailAsync })
+            sources._servers.Add(await StubServer.StartAsync(respond, new(IPAddress.Parse(host), 0)));
         return sources;
     }
 
@@ -78,7 +70,7 @@ internal sealed class SourceServers : IAsyncDisposable
     {
         Interlocked.Increment(ref _hung);
         var gone = new TaskCompletionSource();
-        await using var told = context.RequestAborted.Register(gone.SetResult);
+        await using var registration = context.RequestAborted.Register(gone.SetResult);
         await gone.Task;
     }
 

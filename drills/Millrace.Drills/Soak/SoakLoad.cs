@@ -44,8 +44,7 @@ internal sealed class SoakLoad(DrillContext context, int port, Random random)
     {
         var region = context.Region;
         var photos = Enumerable.Range(0, region.Photos.Count).Select(i => new TestImage("", region.Photos[i], ""));
-        var sources = await SourceServers.StartAsync(
-            HostNetwork.ClientAddress, [.. photos], SourceMaxAgeSeconds, cancellationToken);
+        var sources = await SourceServers.StartAsync(HostNetwork.ClientAddress, [.. photos], SourceMaxAgeSeconds);
         foreach (var caller in context.Callers)
             await region.AllowSourcesAsync(caller.Tenant, sources, cancellationToken);
         // The feed is ordered, so an edge that accepts a newer key also has these settings.

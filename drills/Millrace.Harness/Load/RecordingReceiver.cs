@@ -1,14 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
+using Millrace.Engines;
 
 namespace Millrace.Harness.Load;
 
@@ -36,7 +34,7 @@ internal enum ReceiverMode
 /// Hosts named webhook receivers, which accept every message by default. Each message is verified in a separate process
 /// by the Standard Webhooks reference library for JavaScript. Thread-safe.
 /// </summary>
-internal sealed class RecordingReceiver : IAsyncDisposable
+internal sealed class RecordingReceiver : StubServer
 {
     private const string Script = "tests/Millrace.Webhooks.Tests/verify/verify-lines.mjs";
     private const string Hooks = "/hooks";
@@ -47,7 +45,6 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     private static readonly string UnknownSecret =
         "whsec_" + Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
-    private readonly WebApplication _app;
     private readonly Process _verifier;
     private readonly Channel<(string Receiver, string Line)> _lines =
         Channel.CreateBounded<(string Receiver, string Line)>(WaitingMax);
@@ -60,15 +57,14 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     private readonly Task _writing;
     private readonly Task _reading;
 
-    private RecordingReceiver(WebApplication app, Process verifier)
+    private RecordingReceiver(string host, Process verifier)
+        : base(new(IPAddress.Parse(host), 0))
     {
-        (_app, _verifier) = (app, verifier);
+        _verifier = verifier;
+        App.Run(ReceiveAsync);
         _writing = WriteAsync();
         _reading = ReadAsync();
     }
-
-    private string Address => _app.Services.GetRequiredService<IServer>().Features
-        .Get<IServerAddressesFeature>()!.Addresses.First() + Hooks;
 
     /// <summary>Raised for each message after verification, whether or not it succeeded.</summary>
     public event Action<ReceivedWebhook>? MessageHeard;
@@ -77,8 +73,7 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     /// <param name="root">Root directory of the repository.</param>
     /// <param name="host">The local address to listen on.</param>
     /// <exception cref="FileNotFoundException">The verifier's packages are not installed.</exception>
-    public static async Task<RecordingReceiver> StartAsync(
-        string root, string host, CancellationToken cancellationToken)
+    public static Task<RecordingReceiver> StartAsync(string root, string host)
     {
         var script = new FileInfo(Path.Combine(root, Script));
         if (!Directory.Exists(Path.Combine(script.DirectoryName!, "node_modules")))
@@ -91,17 +86,11 @@ internal sealed class RecordingReceiver : IAsyncDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         })!;
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls($"http://{host}:0");
-        var app = builder.Build();
-        var listener = new RecordingReceiver(app, verifier);
-        app.Run(listener.ReceiveAsync);
-        await app.StartAsync(cancellationToken);
-        return listener;
+        return ListenAsync(new RecordingReceiver(host, verifier));
     }
 
     /// <summary>Returns the URL of a named receiver.</summary>
-    public string GetAddress(string receiver) => $"{Address}/{receiver}";
+    public string GetAddress(string receiver) => $"{Address}{Hooks}/{receiver}";
 
     /// <summary>Sets a receiver's signing secret.</summary>
     public void SetSecret(string receiver, string secret) => _secrets[receiver] = secret;
@@ -113,9 +102,9 @@ internal sealed class RecordingReceiver : IAsyncDisposable
     public int GetDroppedCount(string receiver) => _dropped.GetValueOrDefault(receiver);
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        await _app.DisposeAsync();
+        await base.DisposeAsync();
         _lines.Writer.TryComplete();
         await _writing;
         _verifier.StandardInput.Close();

@@ -25,7 +25,7 @@ internal sealed class RegionEngines : IAsyncDisposable
     /// <summary>Starts the configured services concurrently.</summary>
     public Task StartAsync(RegionOptions options, CancellationToken cancellationToken) => Task.WhenAll(
         StartBrokersAsync(options, cancellationToken), StartLedgerAsync(options),
-        StartStoreAsync(options, cancellationToken), StartWebhookReceiverAsync(options, cancellationToken));
+        StartStoreAsync(options, cancellationToken), StartWebhookReceiverAsync(options));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -54,9 +54,9 @@ internal sealed class RegionEngines : IAsyncDisposable
             options.Hosts("store", options.StorageNodes), cancellationToken);
     }
 
-    private async Task StartWebhookReceiverAsync(RegionOptions options, CancellationToken cancellationToken)
+    private async Task StartWebhookReceiverAsync(RegionOptions options)
     {
         if (options is { Webhooks: true, HasStore: true })
-            WebhookReceiver = await RecordingReceiver.StartAsync(options.Root, options.EarHost, cancellationToken);
+            WebhookReceiver = await RecordingReceiver.StartAsync(options.Root, options.EarHost);
     }
 }

@@ -1,8 +1,6 @@
 using System.Text;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.Doctor;
@@ -92,7 +90,7 @@ public sealed class BucketLifecycleTests
         + "</LifecycleConfiguration>";
 
     // Returns the exit code and the findings about the bucket.
-    private static async Task<(int Code, string[] Lines)> RunDoctorAsync(WebApplication bucket)
+    private static async Task<(int Code, string[] Lines)> RunDoctorAsync(StubServer bucket)
     {
         var (code, output, _) = await MillraceProcess.RunAsync(
             ["doctor"], null, [.. GetSettings("Storage__Originals__S3", bucket), ("Storage__Originals__Region", "eu")]);
@@ -100,28 +98,19 @@ public sealed class BucketLifecycleTests
         return (code, Array.FindAll(lines, line => line.Contains(" bucket of originals: ", StringComparison.Ordinal)));
     }
 
-    private static (string, string)[] GetSettings(string section, WebApplication bucket) =>
+    private static (string, string)[] GetSettings(string section, StubServer bucket) =>
     [
-        ($"{section}__Endpoint", bucket.Urls.First()), ($"{section}__Bucket", "images"),
+        ($"{section}__Endpoint", bucket.Address), ($"{section}__Bucket", "images"),
         ($"{section}__Prefix", "millrace/"), ("AWS_ACCESS_KEY_ID", "test"), ("AWS_SECRET_ACCESS_KEY", "test"),
         ("AWS_REGION", "us-east-1"), ("AWS_EC2_METADATA_DISABLED", "true"),
     ];
 
     // Responds to requests for the lifecycle rules, and is unavailable otherwise.
-    private static async Task<WebApplication> StartBucketAsync(int status, string body)
+    private static Task<StubServer> StartBucketAsync(int status, string body) => StubServer.StartAsync(context =>
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        var app = builder.Build();
-        app.Run(context =>
-        {
-            var isLifecycle = context.Request.Query.ContainsKey("lifecycle");
-            context.Response.StatusCode = isLifecycle ? status : StatusCodes.Status503ServiceUnavailable;
-            context.Response.ContentType = "application/xml";
-            return context.Response.WriteAsync(isLifecycle ? body : "", context.RequestAborted);
-        });
-        await app.StartAsync(TestContext.Current.CancellationToken);
-        return app;
-    }
+        var isLifecycle = context.Request.Query.ContainsKey("lifecycle");
+        context.Response.StatusCode = isLifecycle ? status : StatusCodes.Status503ServiceUnavailable;
+        context.Response.ContentType = "application/xml";
+        return context.Response.WriteAsync(isLifecycle ? body : "", context.RequestAborted);
+    });
 }

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.Jobs;
@@ -23,23 +21,23 @@ public sealed class BatchRedirectTests
         using var folder = new TemporaryDirectory();
         folder.Write("in/a.jpg", TestFiles.Photo("p10-wine.jpg"));
         var keys = new ConcurrentQueue<string?>();
-        await using var owner = await StartAsync(context =>
+        await using var owner = await StubServer.StartAsync(context =>
         {
             keys.Enqueue(context.Request.Headers.Authorization);
             return RespondAsync(context);
         });
-        await using var other = await StartAsync(context =>
+        await using var other = await StubServer.StartAsync(context =>
         {
             if (HttpMethods.IsPost(context.Request.Method)) return RespondAsync(context);
             context.Response.StatusCode = status;
-            context.Response.Headers.Location = owner.Urls.First() + context.Request.Path;
+            context.Response.Headers.Location = owner.Address + context.Request.Path;
             if (isFromEdge) context.Response.Headers["Millrace-Region"] = "us";
             return Task.CompletedTask;
         });
 
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(
         [
-            "jobs", "submit", folder["in"], "--output", folder["out"], "--server", other.Urls.First(), "--watch",
+            "jobs", "submit", folder["in"], "--output", folder["out"], "--server", other.Address, "--watch",
             "--transform", "width=9", "--key-file", folder.Write("key", "mr_key"u8.ToArray()),
         ]);
 
@@ -53,15 +51,4 @@ public sealed class BatchRedirectTests
             {"id": "{{Id}}", "state": "succeeded", "results": [{"name": "result", "href": "/v1/jobs/{{Id}}/result",
              "type": "image/png", "sha256": "{{System.Convert.ToHexStringLower(SHA256.HashData(Result))}}"}]}
             """);
-
-    private static async Task<WebApplication> StartAsync(RequestDelegate respond)
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        var app = builder.Build();
-        app.Run(respond);
-        await app.StartAsync(TestContext.Current.CancellationToken);
-        return app;
-    }
 }

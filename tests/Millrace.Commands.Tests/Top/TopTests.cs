@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -52,8 +54,8 @@ public sealed class TopTests
     [Fact]
     public async Task Json_WithTwoMembers_ReportsRatesAndCurrentValues()
     {
-        await using var edge = await FakeMetricsServer.StartAsync(FirstScrape, SecondScrape);
-        await using var worker = await FakeMetricsServer.StartAsync(Hostile);
+        await using var edge = await ServeMetricsAsync(FirstScrape, SecondScrape);
+        await using var worker = await ServeMetricsAsync(Hostile);
 
         var (code, output, errors) = await RunAsync("--once", "--json", "--server", edge.Address, worker.Address);
 
@@ -77,7 +79,7 @@ public sealed class TopTests
     [Fact]
     public async Task Once_SanitizesControlCharactersAndListsUnreachableMembers()
     {
-        await using var worker = await FakeMetricsServer.StartAsync(Hostile);
+        await using var worker = await ServeMetricsAsync(Hostile);
 
         var (code, output, errors) = await RunAsync("--once", "--server", worker.Address, "http://127.0.0.1:1");
 
@@ -119,7 +121,7 @@ public sealed class TopTests
     [Fact]
     public async Task Top_WhenTheResponseIsNotMetrics_ReportsAnError()
     {
-        await using var other = await FakeMetricsServer.StartAsync("<html>hello</html>");
+        await using var other = await ServeMetricsAsync("<html>hello</html>");
 
         var (code, _, errors) = await RunAsync("--once", "--server", other.Address);
 
@@ -132,5 +134,14 @@ public sealed class TopTests
         string[] quickly = arguments.Contains("--interval") ? [] : ["--interval", "1"];
         var (code, output, errors) = await MillraceProcess.RunAsync(["top", .. quickly, .. arguments]);
         return (code, Encoding.UTF8.GetString(output), errors);
+    }
+
+    // Serves the pages in sequence, then repeats the last page.
+    private static Task<StubServer> ServeMetricsAsync(params string[] pages)
+    {
+        var count = 0;
+        return StubServer.StartAsync(context => context.Request.Path == "/metrics"
+            ? context.Response.WriteAsync(pages[Math.Min(count++, pages.Length - 1)])
+            : Results.NotFound().ExecuteAsync(context));
     }
 }

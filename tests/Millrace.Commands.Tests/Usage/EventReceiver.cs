@@ -1,44 +1,32 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 
 namespace Millrace.Commands.Tests.Usage;
 
 /// <summary>An HTTP server that records posted usage events and responds as the test specifies.</summary>
-internal sealed class EventReceiver : IAsyncDisposable
+internal sealed class EventReceiver : StubServer
 {
-    private readonly WebApplication _app;
     private readonly Func<int, string, HttpContext, Task> _respond;
     private int _posts;
 
     private EventReceiver(Func<int, string, HttpContext, Task> answer)
     {
         _respond = answer;
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        _app = builder.Build();
-        _app.Run(HandleAsync);
+        App.Run(HandleAsync);
     }
 
-    public string Address => _app.Urls.First() + "/events";
+    public string Url => Address + "/events";
 
     /// <summary>The requests received, with selected headers.</summary>
     public ConcurrentQueue<(string Type, string? Authorization, string? Version, JsonElement Body)> Posts { get; } = [];
 
     /// <summary>Starts the receiver.</summary>
     /// <param name="answer">Writes the response, given the request number (starting at 1) and the body.</param>
-    public static async Task<EventReceiver> OpenAsync(Func<int, string, HttpContext, Task> answer)
-    {
-        var receiver = new EventReceiver(answer);
-        await receiver._app.StartAsync(TestContext.Current.CancellationToken);
-        return receiver;
-    }
-
-    public ValueTask DisposeAsync() => _app.DisposeAsync();
+    public static Task<EventReceiver> OpenAsync(Func<int, string, HttpContext, Task> answer) =>
+        ListenAsync(new EventReceiver(answer));
 
     private async Task HandleAsync(HttpContext context)
     {

@@ -102,7 +102,7 @@ public sealed class ExportTests : IAsyncLifetime
         var token = _data.Write("token", "secret-token\n"u8.ToArray());
 
         var (exitCode, lines, errors) = await ExportAsync(
-            "--form", "openmeter", "--post", receiver.Address, "--token-file", token);
+            "--form", "openmeter", "--post", receiver.Url, "--token-file", token);
 
         Assert.True(exitCode == 0, errors);
         Assert.Contains($"chmod 600 '{token}'", errors, StringComparison.Ordinal);
@@ -126,7 +126,7 @@ public sealed class ExportTests : IAsyncLifetime
         });
 
         var (exitCode, _, errors) = await ExportAsync(
-            "--form", "stripe", "--value", "answers", "--tenant", "b", "--post", receiver.Address,
+            "--form", "stripe", "--value", "answers", "--tenant", "b", "--post", receiver.Url,
             "--header", "Stripe-Version: 2025-09-30.clover");
 
         Assert.True(exitCode == 0, errors);
@@ -145,7 +145,7 @@ public sealed class ExportTests : IAsyncLifetime
             return context.Response.WriteAsync("no such meter");
         });
 
-        var (exitCode, _, errors) = await ExportAsync("--form", "openmeter", "--post", receiver.Address);
+        var (exitCode, _, errors) = await ExportAsync("--form", "openmeter", "--post", receiver.Url);
 
         Assert.Equal(1, exitCode);
         Assert.Contains("no such meter", errors, StringComparison.Ordinal);

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.History;
 using Millrace.Drills.Loading;
+using Millrace.Engines;
 using Millrace.Harness.Load;
 
 namespace Millrace.Drills.Tests.Loading;
@@ -107,27 +107,9 @@ public sealed class ApiClientTests : IDisposable
 
     private Uri ListenAndRespond(string response = Found)
     {
-        var listener = Listen(backlog: 8);
-        _ = RespondAsync(listener, Encoding.UTF8.GetBytes(response));
-        return GetAddress(listener);
-    }
-
-    private static async Task RespondAsync(TcpListener listener, byte[] response)
-    {
-        var request = new byte[4096];
-        while (true)
-        {
-            try
-            {
-                using var client = await listener.AcceptTcpClientAsync(Cancel);
-                await client.GetStream().ReadAtLeastAsync(request, 1, cancellationToken: Cancel);
-                await client.GetStream().WriteAsync(response, Cancel);
-            }
-            catch (Exception exception) when (exception is OperationCanceledException or SocketException or IOException)
-            {
-                return;
-            }
-        }
+        var server = RawServer.RespondAndClose(response);
+        _open.Add(server);
+        return new($"http://{server.Authority}");
     }
 
     private TcpListener Listen(int backlog)

@@ -4,7 +4,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Purges;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -20,7 +20,7 @@ public sealed class DeletedTenantPurgerTests : IDisposable
     [InlineData(false)]
     public async Task Purge_AfterTenantIsDeletedOrErased_RemovesOnlyItsFiles(bool isStillListed)
     {
-        await using var origin = await Origin.StartAsync(
+        await using var origin = await StubServer.StartAsync(
             context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
         var extras = new TenantExtras
         {
@@ -58,6 +58,6 @@ public sealed class DeletedTenantPurgerTests : IDisposable
         var feed = new MemoryFeed();
         feed.Put([Accounts.Plan, .. tenants]);
         return KeyServer.StartAsync(
-            feed, [.. Origin.Loopback, ("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0")]);
+            feed, [.. StubServer.Loopback, ("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0")]);
     }
 }

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 using Millrace.Urls;
@@ -63,7 +63,7 @@ public sealed class DeliveryFairnessTests
             return converter.ConvertAsync(request, cancellationToken);
         });
         await using var server = await KeyServer.StartAsync(
-            CreateFeed(origin, inFlight), services => services.AddSingleton<IConverter>(counting), Origin.Loopback);
+            CreateFeed(origin, inFlight), services => services.AddSingleton<IConverter>(counting), StubServer.Loopback);
 
         var page = Enumerable.Range(1, 30)
             .Select(number => "/t/anna" + Url("w:20", origin.Put($"{number}.png", OriginFile.Image(number))))

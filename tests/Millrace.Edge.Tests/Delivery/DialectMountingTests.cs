@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Http.Problems;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Dialects;
 using Millrace.Testing;
 
@@ -81,7 +81,7 @@ public sealed class DialectMountingTests
     [Fact]
     public async Task Get_WithoutSignatures_StaysUnderTheBaseUrlEvenAfterARedirect()
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             if (context.Request.Path != "/public/moved.png")
                 return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
@@ -117,7 +117,7 @@ public sealed class DialectMountingTests
     [Fact]
     public async Task Get_ForTenants_UsesEachTenantsOwnDialects()
     {
-        await using var origin = await Origin.StartAsync(
+        await using var origin = await StubServer.StartAsync(
             context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
         var site = origin.WithPort("http://127.0.0.1:{0}/");
         var sources = new TenantExtras { Sources = [new AllowedSource("http", "127.0.0.1", origin.Port)] };
@@ -127,7 +127,7 @@ public sealed class DialectMountingTests
         feed.Put(
             Accounts.Plan, Accounts.Tenant("bob") with { Extras = sources },
             Accounts.Tenant("anna") with { Extras = sources with { Hosts = ["anna.example"], Dialects = dialects } });
-        await using var server = await KeyServer.StartAsync(feed, Origin.Loopback);
+        await using var server = await KeyServer.StartAsync(feed, StubServer.Loopback);
 
         using var byPrefix = await server.Server.GetAsync("/t/anna" + Next);
         using var byHost = await server.Server.GetAsync(Next, ("Host", "anna.example"));

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Text;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Urls;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -37,7 +37,7 @@ public sealed class ImageUrlGuardTests
     public async Task Get_SourceThatOnlyAppearsAllowed_IsRejected(string allowed, string source)
     {
         var asked = 0;
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             asked++;
             return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
@@ -61,7 +61,7 @@ public sealed class ImageUrlGuardTests
     public async Task Get_WebSourceWithSpecialCharacters_RequestsEncodedUrl(string name, string target)
     {
         var asked = "";
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             asked = context.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.RawTarget;
             return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();

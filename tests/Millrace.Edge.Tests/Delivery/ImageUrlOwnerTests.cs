@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Signing;
 using Millrace.Testing;
 using Millrace.Urls.Signing;
@@ -101,7 +101,7 @@ public sealed class ImageUrlOwnerTests
     {
         var go = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var listed = await OriginAsync();
-        await using var other = await Origin.StartAsync(async context =>
+        await using var other = await StubServer.StartAsync(async context =>
         {
             await go.Task.WaitAsync(context.RequestAborted);
             await context.Response.Body.WriteAsync(FakeImages.Png());
@@ -189,7 +189,7 @@ public sealed class ImageUrlOwnerTests
         await using var origin = await OriginAsync();
         var feed = Feed(origin);
         feed.Put(Accounts.Plan with { Limits = Accounts.Limits with { RequestsPerSecond = 0.001, Burst = 1 } });
-        await using var server = await KeyServer.StartAsync(feed, Origin.Loopback);
+        await using var server = await KeyServer.StartAsync(feed, StubServer.Loopback);
 
         using var first = await GetAsync(server, "/t/easy" + Path(origin, "/unsafe/w:3/"));
         using var second = await GetAsync(server, "/t/easy" + Path(origin, "/unsafe/w:4/"));
@@ -198,13 +198,13 @@ public sealed class ImageUrlOwnerTests
         await second.ProblemAsync(429, "rate-limited");
     }
 
-    private static Task<Origin> OriginAsync() =>
-        Origin.StartAsync(context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
+    private static Task<StubServer> OriginAsync() =>
+        StubServer.StartAsync(context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
 
-    private static string Path(Origin origin, string before) =>
+    private static string Path(StubServer origin, string before) =>
         before + origin.WithPort("plain/http://127.0.0.1:{0}/a.png");
 
-    private static string Signed(string options, Origin origin, UrlSigningPair pair)
+    private static string Signed(string options, StubServer origin, UrlSigningPair pair)
     {
         var path = Path(origin, options);
         return "/" + UrlSignature.Sign(path, pair) + path;
@@ -213,10 +213,10 @@ public sealed class ImageUrlOwnerTests
     private static Task<HttpResponseMessage> GetAsync(KeyServer server, string path, string? host = null) =>
         server.Server.GetAsync(path, host is null ? [] : [("Host", host)]);
 
-    private static Task<KeyServer> StartAsync(Origin origin, params (string Key, string Value)[] settings) =>
-        KeyServer.StartAsync(Feed(origin), [.. Origin.Loopback, .. settings]);
+    private static Task<KeyServer> StartAsync(StubServer origin, params (string Key, string Value)[] settings) =>
+        KeyServer.StartAsync(Feed(origin), [.. StubServer.Loopback, .. settings]);
 
-    private static MemoryFeed Feed(Origin origin)
+    private static MemoryFeed Feed(StubServer origin)
     {
         var sources = new TenantExtras { Sources = [new AllowedSource("http", "127.0.0.1", origin.Port)] };
         var feed = new MemoryFeed();

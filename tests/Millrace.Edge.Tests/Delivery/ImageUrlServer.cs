@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Objects;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Conversions;
 using Millrace.Urls;
 
@@ -34,7 +34,7 @@ internal sealed class ImageUrlServer : IAsyncDisposable
                 added.AddSingleton<ISourceStore>(originals);
                 services(added);
             },
-            convert, null, null, [.. Origin.Loopback, .. settings]);
+            convert, null, null, [.. StubServer.Loopback, .. settings]);
         return new ImageUrlServer(edge, originals);
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Plans;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Signing;
 using Millrace.Testing;
@@ -148,7 +148,7 @@ internal sealed class OwnerMatrixEdge : IAsyncDisposable
 
     private (string, string)[] CreateSettings(UrlOwner owner) =>
     [
-        .. Origin.Loopback,
+        .. StubServer.Loopback,
         ("Pictures:Cache:Folder", _folder),
         ("Pictures:Cache:FreeBytesMin", "0"),
         ("Pictures:AllowUnsigned", $"{owner == UrlOwner.ServerUnsigned}"),

@@ -1,21 +1,23 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 
 namespace Millrace.Edge.Tests.Delivery;
 
 /// <summary>A loopback origin server whose files a test can add, change and delete.</summary>
-internal sealed class ScriptedOrigin : IAsyncDisposable
+internal sealed class ScriptedOrigin : StubServer
 {
     private readonly ConcurrentDictionary<string, OriginFile> _files = new();
     private readonly ConcurrentQueue<string> _requests = new();
     private readonly TimeProvider _time;
-    private Origin _server = null!;
 
-    private ScriptedOrigin(TimeProvider time) => _time = time;
-
-    public int Port => _server.Port;
+    private ScriptedOrigin(TimeProvider time)
+    {
+        _time = time;
+        App.Run(RespondAsync);
+    }
 
     /// <summary>The file names of all requests so far. A request is listed once its response is decided.</summary>
     public IReadOnlyList<string> Requests => [.. _requests];
@@ -26,12 +28,7 @@ internal sealed class ScriptedOrigin : IAsyncDisposable
     /// <summary>Called with the file name, the status and the file before each response is sent.</summary>
     public Action<string, int, OriginFile?>? Responding { get; set; }
 
-    public static async Task<ScriptedOrigin> StartAsync(TimeProvider time)
-    {
-        var origin = new ScriptedOrigin(time);
-        origin._server = await Origin.StartAsync(origin.RespondAsync);
-        return origin;
-    }
+    public static Task<ScriptedOrigin> StartAsync(TimeProvider time) => ListenAsync(new ScriptedOrigin(time));
 
     /// <summary>Adds or replaces a file, and returns its URL.</summary>
     public string Put(string name, OriginFile file)
@@ -42,9 +39,7 @@ internal sealed class ScriptedOrigin : IAsyncDisposable
 
     public void Delete(string name) => _files.TryRemove(name, out _);
 
-    public string Url(string name) => _server.WithPort("http://127.0.0.1:{0}/") + name;
-
-    public ValueTask DisposeAsync() => _server.DisposeAsync();
+    public string Url(string name) => $"{Address}/{name}";
 
     private async Task RespondAsync(HttpContext context)
     {

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Usage;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -29,7 +29,7 @@ public sealed class StaleImageTests : IDisposable
     public async Task Get_WithinStaleWhileRevalidate_ServesStaleAndRefreshesOnce()
     {
         _cacheControl = "max-age=60, stale-while-revalidate=60";
-        await using var origin = await Origin.StartAsync(RespondAsync);
+        await using var origin = await StubServer.StartAsync(RespondAsync);
         await using var server = await StartAsync();
         var tag = await WarmCacheAsync(server, origin);
         var made = _conversions;
@@ -66,7 +66,7 @@ public sealed class StaleImageTests : IDisposable
     [Fact]
     public async Task Get_WhenSourceIsUnavailable_ServesStaleForOneDay()
     {
-        await using var origin = await Origin.StartAsync(RespondAsync);
+        await using var origin = await StubServer.StartAsync(RespondAsync);
         await using var server = await StartAsync();
         var tag = await WarmCacheAsync(server, origin);
 
@@ -89,7 +89,7 @@ public sealed class StaleImageTests : IDisposable
     [Fact]
     public async Task Get_AfterSourceReturns404_NeverServesStale()
     {
-        await using var origin = await Origin.StartAsync(RespondAsync);
+        await using var origin = await StubServer.StartAsync(RespondAsync);
         await using var server = await StartAsync();
         await WarmCacheAsync(server, origin);
 
@@ -104,7 +104,7 @@ public sealed class StaleImageTests : IDisposable
     [Fact]
     public async Task Get_After404ForAnotherSpelling_IsStillCached()
     {
-        await using var origin = await Origin.StartAsync(RespondAsync);
+        await using var origin = await StubServer.StartAsync(RespondAsync);
         await using var server = await StartAsync();
         await WarmCacheAsync(server, origin);
         _status = StatusCodes.Status404NotFound;
@@ -119,7 +119,7 @@ public sealed class StaleImageTests : IDisposable
     [Fact]
     public async Task Get_WhenOriginRecoversWithOversizedFile_StopsServingStale()
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             if (_status != StatusCodes.Status413PayloadTooLarge) return RespondAsync(context);
             context.Response.ContentLength = 1L << 30;
@@ -138,10 +138,10 @@ public sealed class StaleImageTests : IDisposable
             Assert.False(patience.IsCancellationRequested, "The stale image is still served.");
     }
 
-    private static Task<HttpResponseMessage> GetAsync(ImageUrlServer server, Origin origin) =>
+    private static Task<HttpResponseMessage> GetAsync(ImageUrlServer server, StubServer origin) =>
         server.GetAsync(origin.WithPort("/unsafe/w:20/plain/http://127.0.0.1:{0}/photo.png"));
 
-    private static async Task<HttpStatusCode> StatusAsync(ImageUrlServer server, Origin origin)
+    private static async Task<HttpStatusCode> StatusAsync(ImageUrlServer server, StubServer origin)
     {
         using var answer = await GetAsync(server, origin);
         return answer.StatusCode;
@@ -168,7 +168,7 @@ public sealed class StaleImageTests : IDisposable
         services => services.AddSingleton<TimeProvider>(_time),
         ("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"));
 
-    private async Task<string> WarmCacheAsync(ImageUrlServer server, Origin origin)
+    private async Task<string> WarmCacheAsync(ImageUrlServer server, StubServer origin)
     {
         using var patience = new CancellationTokenSource(EdgeServer.WaitTimeout);
         while (true)

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -13,7 +13,7 @@ public sealed class WebSourceTests
     public async Task Get_ForwardsValidatorsInBothDirections()
     {
         var sent = 0;
-        await using var origin = await Origin.StartAsync(async context =>
+        await using var origin = await StubServer.StartAsync(async context =>
         {
             context.Response.Headers.ETag = "\"one\"";
             context.Response.Headers.LastModified = MemorySourceStore.ModifiedAt.ToString("R");
@@ -43,7 +43,7 @@ public sealed class WebSourceTests
     public async Task Get_WhenSourceChanges_ReturnsNewImageAndETag()
     {
         var width = 40;
-        await using var origin = await Origin.StartAsync(async context =>
+        await using var origin = await StubServer.StartAsync(async context =>
         {
             context.Response.Headers.ETag = $"\"{width}\"";
             await context.Response.Body.WriteAsync(FakeImages.Png(width));
@@ -69,7 +69,7 @@ public sealed class WebSourceTests
     [InlineData("/nothing", 404, "source-not-found")]
     public async Task Get_WhenSourceMisbehaves_ReturnsUncacheableError(string path, int status, string code)
     {
-        await using var origin = await Origin.StartAsync(MisbehaveAsync);
+        await using var origin = await StubServer.StartAsync(MisbehaveAsync);
         await using var server = await ImageUrlServer.StartAsync(
             Converters.Echo, services => services.AddSingleton(new ImageLimits { BytesMax = 500_000 }));
 
@@ -82,7 +82,7 @@ public sealed class WebSourceTests
     [Fact]
     public async Task Get_WithWrongContentType_DetectsFormatFromBytes()
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             context.Response.ContentType = "text/html";
             return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
@@ -98,7 +98,7 @@ public sealed class WebSourceTests
     public async Task Get_WhenHostHangs_TimesOutAndSuspendsHost()
     {
         var isAsked = false;
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             isAsked |= context.Request.Path == "/last.png";
             return Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
@@ -123,12 +123,12 @@ public sealed class WebSourceTests
     public async Task Get_WhileOneHostIsSlow_DoesNotBlockOtherRequests()
     {
         var go = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var slow = await Origin.StartAsync(async context =>
+        await using var slow = await StubServer.StartAsync(async context =>
         {
             await go.Task.WaitAsync(context.RequestAborted);
             await context.Response.Body.WriteAsync(FakeImages.Png());
         });
-        await using var quick = await Origin.StartAsync(
+        await using var quick = await StubServer.StartAsync(
             context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
         await using var server = await ImageUrlServer.StartAsync(
             ("Pictures:Sources:PerHostMax", "2"), ("Edge:Admission:RequestsMax", "4"));
@@ -150,7 +150,7 @@ public sealed class WebSourceTests
     public async Task Get_DisallowedSource_IsRejectedWithoutConnecting()
     {
         var asked = 0;
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             asked++;
             return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
@@ -206,10 +206,11 @@ public sealed class WebSourceTests
     }
 
     private static Task<HttpResponseMessage> GetAsync(
-        ImageUrlServer server, Origin origin, string options = "w:5", params (string Name, string Value)[] headers) =>
+        ImageUrlServer server, StubServer origin, string options = "w:5",
+        params (string Name, string Value)[] headers) =>
         server.GetAsync($"/unsafe/{options}/plain/http://127.0.0.1:{origin.Port}/a.png", headers);
 
     private static Task<HttpResponseMessage> GetAsync(
-        ImageUrlServer server, Origin origin, string options, string path) =>
+        ImageUrlServer server, StubServer origin, string options, string path) =>
         server.GetAsync($"/unsafe/{options}/plain/http://127.0.0.1:{origin.Port}{path}");
 }

@@ -1,26 +1,26 @@
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Engines;
 using Millrace.Identity.Feed;
 using Millrace.Testing;
 
 namespace Millrace.Identity.Tests.Feed;
 
 /// <summary>Serves the feed endpoints on Kestrel, backed by an in-memory feed.</summary>
-internal sealed class FeedServer : IAsyncDisposable
+internal sealed class FeedServer : StubServer
 {
     public const string Secret = "a-secret-of-the-whole-cluster";
 
-    private readonly WebApplication _app;
 
-    private FeedServer(WebApplication app, MemoryFeed feed) => (_app, Feed) = (app, feed);
+    private FeedServer(MemoryFeed feed)
+    {
+        Feed = feed;
+        App.Run(HandleAsync);
+    }
 
     public MemoryFeed Feed { get; }
-
-    public string Address => _app.Urls.Single();
 
     /// <summary>The number of bytes after which a snapshot response is aborted, or null to send all of it.</summary>
     public int? CutsAfter { get; set; }
@@ -31,19 +31,7 @@ internal sealed class FeedServer : IAsyncDisposable
     /// <summary>A snapshot waits for this task after its first page.</summary>
     public Task SnapshotPause { get; set; } = Task.CompletedTask;
 
-    public int Calls { get; private set; }
-
-    public static async Task<FeedServer> StartAsync(MemoryFeed? feed = null)
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        var app = builder.Build();
-        var server = new FeedServer(app, feed ?? new MemoryFeed());
-        app.Run(server.HandleAsync);
-        await app.StartAsync(TestContext.Current.CancellationToken);
-        return server;
-    }
+    public static Task<FeedServer> StartAsync(MemoryFeed? feed = null) => ListenAsync(new FeedServer(feed ?? new()));
 
     /// <summary>Creates a feed client that tries the given addresses in order.</summary>
     public static HttpIdentityFeed Client(IdentityTestDirectory folder, params string[] addresses) =>
@@ -60,11 +48,8 @@ internal sealed class FeedServer : IAsyncDisposable
         }), time);
     }
 
-    public async ValueTask DisposeAsync() => await _app.DisposeAsync();
-
     private async Task HandleAsync(HttpContext context)
     {
-        Calls++;
         if (IsSilent) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         var query = context.Request.Query;
         var reader = IdentityProtocol.ParseReader(query[IdentityProtocol.Reader], query[IdentityProtocol.Role]);

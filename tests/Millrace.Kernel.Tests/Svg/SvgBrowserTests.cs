@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
 using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Svg;
@@ -65,10 +64,10 @@ public sealed class SvgBrowserTests(Kernels kernels)
     [Fact]
     public async Task Sanitized_RunsNoScriptAndRequestsNothing()
     {
-        await using var server = await StartServerAsync();
+        await using var server = await StubServer.StartAsync(RespondAsync);
         for (var i = 0; i < ActiveDocuments.Length; i++)
         {
-            var text = ActiveDocuments[i].Replace("ORIGIN", server.Urls.Single(), StringComparison.Ordinal);
+            var text = ActiveDocuments[i].Replace("ORIGIN", server.Address, StringComparison.Ordinal);
             byte[] Requesting(string path) =>
                 Encoding.UTF8.GetBytes(text.Replace("HIT", path, StringComparison.Ordinal));
             _files[$"/original/{i}"] = Requesting($"/expected/{i}");
@@ -86,7 +85,7 @@ public sealed class SvgBrowserTests(Kernels kernels)
     [Fact]
     public async Task SanitizedAndRendered_LookLikeTheOriginal()
     {
-        await using var server = await StartServerAsync();
+        await using var server = await StubServer.StartAsync(RespondAsync);
         var drawings = SvgDrawings.Red.ToList();
         var page = new StringBuilder("<body style='margin:0;line-height:0'>");
         foreach (var (i, (_, svg)) in drawings.Index())
@@ -110,24 +109,14 @@ public sealed class SvgBrowserTests(Kernels kernels)
         Assert.True(mismatches.Count == 0, string.Join('\n', mismatches));
     }
 
-    private Raster Show(WebApplication server, string html)
+    private Raster Show(StubServer server, string html)
     {
         _files["/"] = Encoding.UTF8.GetBytes("<!DOCTYPE html><link rel='icon' href='data:,'>" + html);
         return Raster.From(Chromium.Run(
             [], "unused", "page.png", "--headless", "--no-sandbox", "--disable-gpu", "--user-data-dir=profile",
             "--disable-background-networking", "--no-proxy-server", "--disable-dev-shm-usage",
             "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--force-color-profile=srgb",
-            "--window-size=2400,1600", "--virtual-time-budget=3000", "--screenshot=page.png", server.Urls.Single()));
-    }
-
-    private async Task<WebApplication> StartServerAsync()
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        var server = builder.Build();
-        server.Run(RespondAsync);
-        await server.StartAsync(TestContext.Current.CancellationToken);
-        return server;
+            "--window-size=2400,1600", "--virtual-time-budget=3000", "--screenshot=page.png", server.Address));
     }
 
     private async Task RespondAsync(HttpContext context)

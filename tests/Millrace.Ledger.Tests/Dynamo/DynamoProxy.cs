@@ -3,9 +3,8 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 
 namespace Millrace.Ledger.Tests.Dynamo;
 
@@ -13,11 +12,10 @@ namespace Millrace.Ledger.Tests.Dynamo;
 /// A fault-injecting proxy for the DynamoDB API. A test rule decides whether each request is forwarded, partially
 /// forwarded or handled by the proxy.
 /// </summary>
-internal sealed class DynamoProxy : IAsyncDisposable
+internal sealed class DynamoProxy : StubServer
 {
     private const string Prefix = "DynamoDB_20120810.";
 
-    private readonly WebApplication _app;
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _target;
     private readonly Func<ProxiedCall, Task> _rule;
@@ -28,15 +26,8 @@ internal sealed class DynamoProxy : IAsyncDisposable
     private DynamoProxy(Uri target, Func<ProxiedCall, Task> rule)
     {
         (_target, _rule) = (target, rule);
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        _app = builder.Build();
-        _app.Run(HandleAsync);
+        App.Run(HandleAsync);
     }
-
-    /// <summary>URL on which the proxy listens.</summary>
-    public Uri Endpoint => new(_app.Urls.First());
 
     /// <summary>Operation name and body of each request received.</summary>
     public IReadOnlyList<(string Name, JsonObject Body)> Seen
@@ -50,12 +41,8 @@ internal sealed class DynamoProxy : IAsyncDisposable
     /// <summary>Starts a proxy.</summary>
     /// <param name="target">URL of the upstream store.</param>
     /// <param name="rule">Handles each request.</param>
-    public static async Task<DynamoProxy> OpenAsync(Uri target, Func<ProxiedCall, Task> rule)
-    {
-        var proxy = new DynamoProxy(target, rule);
-        await proxy._app.StartAsync();
-        return proxy;
-    }
+    public static Task<DynamoProxy> OpenAsync(Uri target, Func<ProxiedCall, Task> rule) =>
+        ListenAsync(new DynamoProxy(target, rule));
 
     public int Count(string name) => Seen.Count(call => call.Name == name);
 
@@ -76,10 +63,10 @@ internal sealed class DynamoProxy : IAsyncDisposable
         return ((int)answer.StatusCode, await answer.Content.ReadAsStringAsync());
     }
 
-    public async ValueTask DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
         _client.Dispose();
-        await _app.DisposeAsync();
+        return base.DisposeAsync();
     }
 
     private async Task HandleAsync(HttpContext context)

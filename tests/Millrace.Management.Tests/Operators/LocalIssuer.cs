@@ -1,46 +1,36 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using Millrace.Engines;
 
 namespace Millrace.Management.Tests.Operators;
 
 /// <summary>
 /// An OpenID Connect issuer on loopback. Serves discovery and signing keys, and issues tokens with arbitrary claims.
 /// </summary>
-internal sealed class LocalIssuer : IAsyncDisposable
+internal sealed class LocalIssuer : StubServer
 {
     public const string Audience = "millrace-management";
 
     private static readonly string[] DefaultRoles = ["millrace-operator", "other"];
 
-    private readonly WebApplication _app;
     private RSA _key = RSA.Create(2048);
     private string _keyId = "first";
     private int _asked;
 
-    private LocalIssuer(WebApplication app) => _app = app;
-
-    public string Address => _app.Urls.Single();
+    private LocalIssuer()
+    {
+        App.MapGet("/.well-known/openid-configuration", (RequestDelegate)DiscoverAsync);
+        App.MapGet("/keys", (RequestDelegate)KeysAsync);
+    }
 
     /// <summary>Number of times the signing keys were fetched.</summary>
     public int KeyFetchCount => Volatile.Read(ref _asked);
 
-    public static async Task<LocalIssuer> StartAsync()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        var issuer = new LocalIssuer(builder.Build());
-        issuer._app.MapGet("/.well-known/openid-configuration", (RequestDelegate)issuer.DiscoverAsync);
-        issuer._app.MapGet("/keys", (RequestDelegate)issuer.KeysAsync);
-        await issuer._app.StartAsync(TestContext.Current.CancellationToken);
-        return issuer;
-    }
+    public static Task<LocalIssuer> StartAsync() => ListenAsync(new LocalIssuer());
 
     /// <summary>Switches to a new signing key.</summary>
     public void Rotate(string keyId) => (_key, _keyId) = (RSA.Create(2048), keyId);
@@ -75,8 +65,6 @@ internal sealed class LocalIssuer : IAsyncDisposable
     /// <summary>Returns the public key as an HMAC secret, as used in the algorithm confusion attack.</summary>
     public SigningCredentials PublicKeyAsSecret() => new(
         new SymmetricSecurityKey(_key.ExportSubjectPublicKeyInfo()) { KeyId = _keyId }, SecurityAlgorithms.HmacSha256);
-
-    public ValueTask DisposeAsync() => _app.DisposeAsync();
 
     private Task DiscoverAsync(HttpContext context) => WriteAsync(context, new Dictionary<string, object>
     {

@@ -1,6 +1,5 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
 using Millrace.Help;
 
 namespace Millrace.Reference.Tests.CommandLine;
@@ -10,32 +9,15 @@ public sealed class QuarantineCommandTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("millrace-quarantine-");
     private readonly List<string> _requests = [];
-    private readonly WebApplication _server;
-
-    public QuarantineCommandTests()
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        _server = builder.Build();
-        _server.Run(context =>
-        {
-            var request = context.Request;
-            var path = Uri.UnescapeDataString(request.Path.Value!);
-            _requests.Add($"{request.Method} {path} {request.Headers["Millrace-Operator"]}".TrimEnd());
-            context.Response.ContentType = "application/json";
-            return context.Response.WriteAsync(
-                request.Path.StartsWithSegments("/admin", StringComparison.Ordinal) ? """{"items":[]}""" : "[]",
-                context.RequestAborted);
-        });
-    }
+    private StubServer _server = null!;
 
     private string SecretPath => Path.Combine(_data.FullName, "operator.secret");
 
     public async ValueTask InitializeAsync()
     {
-        await _server.StartAsync(TestContext.Current.CancellationToken);
+        _server = await StubServer.StartAsync(RespondAsync);
         File.WriteAllText(SecretPath, new string('s', 32));
-        File.WriteAllText(Path.Combine(_data.FullName, "operator.url"), _server.Urls.Single());
+        File.WriteAllText(Path.Combine(_data.FullName, "operator.url"), _server.Address);
     }
 
     public async ValueTask DisposeAsync()
@@ -76,12 +58,22 @@ public sealed class QuarantineCommandTests : IAsyncLifetime
     {
         var parsed = MillraceCommand.Parse([.. line.Split(' ').Select(word => word switch
         {
-            "URL" => _server.Urls.Single(),
+            "URL" => _server.Address,
             "SECRET" => SecretPath,
             "DATA" => _data.FullName,
             _ => word,
         })]);
         Assert.Empty(UsageErrors.Find(parsed));
         return parsed.InvokeAsync(new() { ProcessTerminationTimeout = null }, TestContext.Current.CancellationToken);
+    }
+
+    private Task RespondAsync(HttpContext context)
+    {
+        var request = context.Request;
+        var path = Uri.UnescapeDataString(request.Path.Value!);
+        _requests.Add($"{request.Method} {path} {request.Headers["Millrace-Operator"]}".TrimEnd());
+        context.Response.ContentType = "application/json";
+        var isManagement = request.Path.StartsWithSegments("/admin", StringComparison.Ordinal);
+        return context.Response.WriteAsync(isManagement ? """{"items":[]}""" : "[]", context.RequestAborted);
     }
 }

@@ -1,8 +1,7 @@
 using System.Net.Http.Headers;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 
 namespace Millrace.Servers.Tests.Clients;
 
@@ -13,17 +12,10 @@ public sealed class MiddlewareTemplateTests : IAsyncLifetime
     private const string Week = "public, max-age=604800";
 
     private readonly TemplateSite _site = new();
-    private WebApplication _millrace = null!;
+    private StubServer _millrace = null!;
     private string _cacheControl = Week;
 
-    public async ValueTask InitializeAsync()
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        _millrace = builder.Build();
-        _millrace.Run(RespondAsync);
-        await _millrace.StartAsync(TestContext.Current.CancellationToken);
-    }
+    public async ValueTask InitializeAsync() => _millrace = await StubServer.StartAsync(RespondAsync);
 
     [Theory]
     [InlineData("a.jpg", false, Week, Week)]
@@ -39,7 +31,7 @@ public sealed class MiddlewareTemplateTests : IAsyncLifetime
         string name, bool isSignedIn, string fromMillrace, string expected)
     {
         _cacheControl = fromMillrace;
-        await _site.StartAsync("Millrace Routing Authorization Assets", _millrace.Urls.Single());
+        await _site.StartAsync("Millrace Routing Authorization Assets", _millrace.Address);
 
         using var response = await _site.GetAsync($"/{name}?width=5", isSignedIn: isSignedIn);
 
@@ -55,7 +47,7 @@ public sealed class MiddlewareTemplateTests : IAsyncLifetime
     [InlineData("ResponseCaching Millrace Assets", 1)]
     public async Task Requests_ThatReachTheMiddleware_GetTheirOwnVariant(string calls, int warnings)
     {
-        await _site.StartAsync(calls, _millrace.Urls.Single());
+        await _site.StartAsync(calls, _millrace.Address);
 
         Assert.Equal("image/avif ?width=5", await _site.GetTextAsync("/a.jpg?width=5", "image/avif"));
         Assert.Equal("image/jpeg ?width=5", await _site.GetTextAsync("/a.jpg?width=5", "image/jpeg"));
@@ -73,7 +65,7 @@ public sealed class MiddlewareTemplateTests : IAsyncLifetime
     [InlineData("StaticFiles Routing Millrace")]
     public async Task Requests_ThatEarlierMiddlewareAnswers_AreReportedOnce(string calls)
     {
-        await _site.StartAsync(calls, _millrace.Urls.Single());
+        await _site.StartAsync(calls, _millrace.Address);
 
         Assert.Equal("file", await _site.GetTextAsync("/a.jpg?width=5"));
         Assert.Equal("file", await _site.GetTextAsync("/a.jpg?width=6"));

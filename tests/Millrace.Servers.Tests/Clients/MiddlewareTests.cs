@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Millrace.Client.AspNetCore;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Urls.ImageSharp;
 
@@ -24,7 +25,7 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
     private readonly ConcurrentQueue<(string Target, Dictionary<string, string> Headers)> _received = new();
     private readonly TaskCompletionSource _canceled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
-    private WebApplication _millrace = null!;
+    private StubServer _millrace = null!;
     private WebApplication _site = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -33,10 +34,8 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
     {
         foreach (var name in "a.jpg,é 1%.jpg,a.css,members/a.jpg,slow.jpg,bad.jpg,cut.jpg".Split(','))
             _files.Write(name, "file"u8.ToArray());
-        _millrace = CreateBuilder().Build();
-        _millrace.Run(RespondAsync);
-        await _millrace.StartAsync(Cancel);
-        _site = CreateSite(_millrace.Urls.Single() + "/t/acme/");
+        _millrace = await StubServer.StartAsync(RespondAsync);
+        _site = CreateSite(_millrace.Address + "/t/acme/");
         await _site.StartAsync(Cancel);
         _client.BaseAddress = new(_site.Urls.Single());
     }
@@ -132,7 +131,7 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
         using var rejected = await SendAsync("/bad.jpg?width=5");
         using var page = await SendAsync("/external/docs.jpg?width=5");
         await Assert.ThrowsAsync<HttpRequestException>(() => SendAsync("/cut.jpg?width=5"));
-        await _millrace.StopAsync(Cancel);
+        await _millrace.DisposeAsync();
         using var down = await SendAsync("/a.jpg?width=5");
 
         Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.BadGateway), (rejected.StatusCode, down.StatusCode));
@@ -157,16 +156,10 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
         _files.Dispose();
     }
 
-    private WebApplicationBuilder CreateBuilder()
+    private WebApplication CreateSite(string millrace)
     {
         var builder = WebApplication.CreateEmptyBuilder(new() { WebRootPath = _files.Path });
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        return builder;
-    }
-
-    private WebApplication CreateSite(string millrace)
-    {
-        var builder = CreateBuilder();
         builder.Logging.AddProvider(_log);
         builder.Services.AddRouting().AddAuthorization().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie();

@@ -3,31 +3,26 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
 namespace Millrace.Servers.Tests.Clients;
 
 /// <summary>A server with the tenants that the client scenarios use, and a receiver for its webhooks.</summary>
-internal sealed class ScenarioServer : IAsyncDisposable
+internal sealed class ScenarioServer : StubServer
 {
     private const string Settings = """{ "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] } }""";
     private static readonly string[] Scopes = ["convert", "jobs"];
     private static readonly string[] WebhookHeaders = ["webhook-id", "webhook-timestamp", "webhook-signature"];
     private readonly ConcurrentDictionary<string, TaskCompletionSource<Delivery>> _deliveries = new();
     private readonly HttpClient _admin = new();
-    private readonly WebApplication _receiver;
     private Service? _service;
 
     public ScenarioServer()
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        _receiver = builder.Build();
-        _receiver.Urls.Add("http://127.0.0.1:0");
-        _receiver.MapPost("/hook", ReceiveAsync);
-        _receiver.MapGet("/hook/{job}", ReplayAsync);
+        App.MapPost("/hook", ReceiveAsync);
+        App.MapGet("/hook/{job}", ReplayAsync);
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -35,13 +30,13 @@ internal sealed class ScenarioServer : IAsyncDisposable
     /// <summary>Creates the tenants, and returns the environment variables that the scenarios read.</summary>
     public async Task<Dictionary<string, string>> SetUpAsync()
     {
-        await _receiver.StartAsync(Cancel);
+        await ListenAsync(this);
         _service = await Service.StartWithKeysAsync(Settings);
         var data = _service.Data;
         _admin.BaseAddress = new Uri(File.ReadAllText(data["management.url"]).Trim());
         _admin.DefaultRequestHeaders.Authorization = new("Bearer", File.ReadAllText(data["operator.secret"]).Trim());
 
-        var receiver = _receiver.Urls.Single() + "/hook";
+        var receiver = Address + "/hook";
         var (tenant, limited) = (await CreateTenantAsync("Acme"), await CreateTenantAsync("Limited"));
         await SendAsync(HttpMethod.Put, $"/{limited}", ifMatch: "*", body:
             new { name = "Limited", plan = "standard", overrides = new { requestsPerSecond = 1, burst = 1 } });
@@ -61,10 +56,10 @@ internal sealed class ScenarioServer : IAsyncDisposable
         };
     }
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
         if (_service is not null) await _service.DisposeAsync();
-        await _receiver.DisposeAsync();
+        await base.DisposeAsync();
         _admin.Dispose();
     }
 

@@ -78,7 +78,7 @@ public sealed class DeploymentTests
         Assert.Equal(403, (await server.SendAsync(HttpMethod.Head, Sign(Photo))).Status);
         Assert.Equal(403, (await server.GetAsync(Sign(Photo), ("Authorization", "Bearer open"))).Status);
         Assert.Equal(403, (await server.GetAsync("/img/unsafe" + Photo, Bearer)).Status);
-        Assert.Equal(404, (await server.GetAsync(Sign($"/plain/{origin.Url}/a.png"), Bearer)).Status);
+        Assert.Equal(404, (await server.GetAsync(Sign($"/plain/{origin.Address}/a.png"), Bearer)).Status);
         Assert.Empty(origin.Requests);
         Assert.Contains("millrace_edge", (await server.GetAsync($"http://{metrics}/")).Text, StringComparison.Ordinal);
         var log = server.Process.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries)

@@ -20,15 +20,15 @@ public sealed class FeatureTests
         await using var origin = await Origin.StartAsync();
         await using var server = await ImgproxyProcess.StartAsync(Small + $"""
             IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
-            IMGPROXY_ALLOWED_SOURCES={origin.Url}/
+            IMGPROXY_ALLOWED_SOURCES={origin.Address}/
             Pictures__Dialects__0__Name=thumbor
             Pictures__Dialects__1__Name=thumbor
             Pictures__Dialects__1__PathPrefix=/open
             Pictures__Dialects__1__AllowUnsigned=true
             """);
 
-        var closed = await server.GetAsync($"/unsafe/30x0/{origin.Url}/a.png");
-        var open = await server.GetAsync($"/open/unsafe/30x0/{origin.Url}/a.png");
+        var closed = await server.GetAsync($"/unsafe/30x0/{origin.Address}/a.png");
+        var open = await server.GetAsync($"/open/unsafe/30x0/{origin.Address}/a.png");
 
         Assert.Equal((400, 200), (closed.Status, open.Status));
         await Wait.UntilAsync(
@@ -42,7 +42,7 @@ public sealed class FeatureTests
         await using var server = await ImgproxyProcess.StartAsync(Small + $"""
             IMGPROXY_IGNORE_SSL_VERIFICATION=true
             IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
-            IMGPROXY_ALLOWED_SOURCES={origin.Url}/,
+            IMGPROXY_ALLOWED_SOURCES={origin.Address}/,
             IMGPROXY_USER_AGENT=acme images (v2, eu)
             IMGPROXY_MAX_REDIRECTS=2
             IMGPROXY_MAX_SRC_FILE_SIZE=1024
@@ -53,27 +53,27 @@ public sealed class FeatureTests
             IMGPROXY_FALLBACK_IMAGE_HTTP_CODE=0
             IMGPROXY_FALLBACK_IMAGE_TTL=30
             """);
-        var encoded = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(origin.Url + "/a.png"));
+        var encoded = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(origin.Address + "/a.png"));
 
         var named = await server.GetAsync($"/_/rs,fit,30,30/{encoded}.jpg/cat.jpg");
-        var missing = await server.GetAsync($"/_/w,15/plain/{origin.Url}/missing");
+        var missing = await server.GetAsync($"/_/w,15/plain/{origin.Address}/missing");
         var again = await server.GetAsync(
-            $"/_/w,15/plain/{origin.Url}/missing", ("If-None-Match", missing.Headers["ETag"]));
+            $"/_/w,15/plain/{origin.Address}/missing", ("If-None-Match", missing.Headers["ETag"]));
 
         Assert.Equal("200 Jpeg 30x20", named.Image);
         Assert.Equal(("60", "20"), (named.Headers["X-Origin-Width"], named.Headers["X-Result-Height"]));
         Assert.StartsWith("/a.png acme images (v2, eu)", origin.Requests.First(), StringComparison.Ordinal);
         Assert.Equal(("404 Gif 15x10", "404 Gif 15x10"), (missing.Image, again.Image));
         Assert.Equal("public, max-age=30", missing.Headers["Cache-Control"]);
-        Assert.Equal("200 Png 60x40", (await server.GetAsync($"/_/plain/{origin.Url}/redirect/2")).Image);
-        Assert.Equal("502 Gif 60x40", (await server.GetAsync($"/_/plain/{origin.Url}/redirect/3")).Image);
+        Assert.Equal("200 Png 60x40", (await server.GetAsync($"/_/plain/{origin.Address}/redirect/2")).Image);
+        Assert.Equal("502 Gif 60x40", (await server.GetAsync($"/_/plain/{origin.Address}/redirect/3")).Image);
     }
 
     [Fact]
     public async Task Buckets_AreReadWithTheConfiguredCredentialsUnlessDenied()
     {
         await using var origin = await Origin.StartAsync();
-        await using var server = await ImgproxyProcess.StartAsync(Small + CreateBucketEnvironment(origin.Url));
+        await using var server = await ImgproxyProcess.StartAsync(Small + CreateBucketEnvironment(origin.Address));
 
         foreach (var scheme in new[] { "s3", "gs", "abs" })
         {
@@ -153,9 +153,9 @@ public sealed class FeatureTests
         var cancel = TestContext.Current.CancellationToken;
 
         using var health = await service.Client.GetAsync("/img/health", cancel);
-        using var anonymous = await service.Client.GetAsync($"/img/_/plain/{origin.Url}/a.png", cancel);
+        using var anonymous = await service.Client.GetAsync($"/img/_/plain/{origin.Address}/a.png", cancel);
         service.Client.DefaultRequestHeaders.Authorization = new("Bearer", "open-sesame");
-        using var untrusted = await service.Client.GetAsync($"/img/_/plain/{origin.Url}/a.png", cancel);
+        using var untrusted = await service.Client.GetAsync($"/img/_/plain/{origin.Address}/a.png", cancel);
 
         Assert.Equal((200, 403), ((int)health.StatusCode, (int)anonymous.StatusCode));
         Assert.Equal("image/tiff", untrusted.Content.Headers.ContentType?.MediaType);

@@ -23,7 +23,7 @@ public sealed class MetricTests
             IMGPROXY_WORKERS=2
             IMGPROXY_DOWNLOAD_TIMEOUT=120
             IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
-            IMGPROXY_ALLOWED_SOURCES={origin.Url}/
+            IMGPROXY_ALLOWED_SOURCES={origin.Address}/
             IMGPROXY_PROMETHEUS_BIND={address}
             IMGPROXY_PROMETHEUS_NAMESPACE={configuredNamespace}
             """);
@@ -38,13 +38,13 @@ public sealed class MetricTests
         origin.Handlers["/cut.png"] = async context => await context.Response.Body.WriteAsync(cut, Cancel);
         string[] urls =
         [
-            "/health", $"/_/w:30/plain/{origin.Url}/a.png", $"/_/plain/{origin.Url}/missing",
-            $"/_/nothing:1/plain/{origin.Url}/a.png", "/_/plain/local:///a.png",
-            $"/_/plain/{origin.Url}/cut.png",
+            "/health", $"/_/w:30/plain/{origin.Address}/a.png", $"/_/plain/{origin.Address}/missing",
+            $"/_/nothing:1/plain/{origin.Address}/a.png", "/_/plain/local:///a.png",
+            $"/_/plain/{origin.Address}/cut.png",
         ];
 
         foreach (var url in urls) await server.GetAsync(url);
-        var held = server.GetAsync($"/_/plain/{origin.Url}/held");
+        var held = server.GetAsync($"/_/plain/{origin.Address}/held");
         await arrived.Task.WaitAsync(Wait.DefaultTimeout, Cancel);
 
         await AssertSeriesAsync(server, address, prefix, new()

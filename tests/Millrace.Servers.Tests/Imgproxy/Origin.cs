@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using ImageMagick;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
 
 namespace Millrace.Servers.Tests.Imgproxy;
 
@@ -13,7 +13,7 @@ namespace Millrace.Servers.Tests.Imgproxy;
 /// A loopback server that plays a website, S3, Azure, Google Cloud Storage and STS. Every path is a 60 × 40 PNG, except
 /// that <c>/missing</c> is not found and <c>/redirect/N</c> redirects N times.
 /// </summary>
-internal sealed class Origin : IAsyncDisposable
+internal sealed class Origin : StubServer
 {
     private const string AssumedRole = """
         <AssumeRoleResponse><AssumeRoleResult><Credentials>
@@ -22,11 +22,10 @@ internal sealed class Origin : IAsyncDisposable
         </Credentials></AssumeRoleResult></AssumeRoleResponse>
         """;
 
-    private readonly WebApplication _app;
 
-    private Origin(WebApplication app) => _app = app;
-
-    public string Url => _app.Urls.Single();
+    private Origin(bool usesTls)
+        : base(configure: usesTls ? listener => listener.UseHttps(CreateCertificate()) : null) =>
+        App.Run(context => Handlers.GetValueOrDefault(context.Request.Path.Value!, RespondAsync)(context));
 
     /// <summary>Each request as its path, its User-Agent and Authorization headers and its body.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
@@ -35,19 +34,7 @@ internal sealed class Origin : IAsyncDisposable
     public ConcurrentDictionary<string, RequestDelegate> Handlers { get; } = new();
 
     /// <param name="usesTls">Whether to use HTTPS, with a self-signed certificate.</param>
-    public static async Task<Origin> StartAsync(bool usesTls = false)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0, listener =>
-        {
-            if (usesTls) listener.UseHttps(CreateCertificate());
-        }));
-        var origin = new Origin(builder.Build());
-        origin._app.Run(
-            context => origin.Handlers.GetValueOrDefault(context.Request.Path.Value!, origin.RespondAsync)(context));
-        await origin._app.StartAsync(TestContext.Current.CancellationToken);
-        return origin;
-    }
+    public static Task<Origin> StartAsync(bool usesTls = false) => ListenAsync(new Origin(usesTls));
 
     /// <summary>Creates a 60 × 40 image of one color.</summary>
     public static byte[] CreateImage(MagickFormat format, string color = "#c83")
@@ -56,8 +43,6 @@ internal sealed class Origin : IAsyncDisposable
         image.ColorType = image.IsOpaque ? ColorType.TrueColor : ColorType.TrueColorAlpha;
         return image.ToByteArray(format);
     }
-
-    public ValueTask DisposeAsync() => _app.DisposeAsync();
 
     private static X509Certificate2 CreateCertificate()
     {

@@ -19,7 +19,7 @@ public sealed class SourceServer : IAsyncLifetime, IDisposable
             IMGPROXY_WORKERS=1
             IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
             IMGPROXY_USE_S3=true
-            IMGPROXY_S3_ENDPOINT={Origin.Url}
+            IMGPROXY_S3_ENDPOINT={Origin.Address}
             AWS_ACCESS_KEY_ID=key
             AWS_SECRET_ACCESS_KEY=secret
             AWS_EC2_METADATA_DISABLED=true
@@ -38,7 +38,7 @@ public sealed class SourceServer : IAsyncLifetime, IDisposable
             (headers.CacheControl, headers.ContentLength) = ("max-age=3600", file.Length);
             await context.Response.Body.WriteAsync(file, context.RequestAborted);
         };
-        return Origin.Url + path;
+        return Origin.Address + path;
     }
 
     public async ValueTask DisposeAsync()

@@ -79,7 +79,7 @@ public sealed class SourceTests(SourceServer server) : IClassFixture<SourceServe
             await context.Response.Body.WriteAsync(Cut(whole), Cancel);
         };
 
-        Assert.Equal(502, (await GetAsync("w:150", server.Origin.Url + "/interrupted.jpg")).Status);
+        Assert.Equal(502, (await GetAsync("w:150", server.Origin.Address + "/interrupted.jpg")).Status);
     }
 
     [Theory]

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -25,20 +24,12 @@ public sealed class WebIdentityTests : IAsyncLifetime
 
     private readonly TemporaryDirectory _folder = new();
     private readonly ConcurrentQueue<int> _objectStatuses = new();
-    private WebApplication _aws = null!;
+    private StubServer _aws = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public async ValueTask InitializeAsync()
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        _aws = builder.Build();
-        _aws.Run(context => HttpMethods.IsPost(context.Request.Method)
-            ? AssumeRoleAsync(context)
-            : GetObjectAsync(context));
-        await _aws.StartAsync(Cancel);
-    }
+    public async ValueTask InitializeAsync() => _aws = await StubServer.StartAsync(
+        context => HttpMethods.IsPost(context.Request.Method) ? AssumeRoleAsync(context) : GetObjectAsync(context));
 
     public async ValueTask DisposeAsync()
     {
@@ -110,7 +101,7 @@ public sealed class WebIdentityTests : IAsyncLifetime
 
     private (string Name, string Value)[] CreateEnvironment(string token)
     {
-        var (endpoint, tokenFile) = (_aws.Urls.Single(), Path.Combine(_folder.Path, "token"));
+        var (endpoint, tokenFile) = (_aws.Address, Path.Combine(_folder.Path, "token"));
         File.WriteAllText(tokenFile, token);
         return
         [

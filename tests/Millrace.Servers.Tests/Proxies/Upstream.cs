@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Millrace.Engines;
 
 namespace Millrace.Servers.Tests.Proxies;
 
@@ -10,26 +10,20 @@ namespace Millrace.Servers.Tests.Proxies;
 internal sealed record ForwardedRequest(string Target, string Headers);
 
 /// <summary>Relays a proxy's requests to the service, records them, and simulates outages.</summary>
-internal sealed class Upstream : IAsyncDisposable
+internal sealed class Upstream : StubServer
 {
-    private const int RequestLineBytesMax = 64 * 1024;
     private static readonly string[] RequestHeaders = ["Accept", "Range", "If-None-Match", "If-Modified-Since"];
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _service;
-    private readonly WebApplication _server;
 
     private Upstream(Uri service)
     {
         _service = service;
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0")
-            .ConfigureKestrel(kestrel => kestrel.Limits.MaxRequestLineSize = RequestLineBytesMax);
-        _server = builder.Build();
-        _server.Run(HandleAsync);
+        App.Run(HandleAsync);
     }
 
     /// <summary>The host and port to which the proxy connects.</summary>
-    public string Authority => new Uri(_server.Urls.Single()).Authority;
+    public string Authority => Endpoint.Authority;
 
     /// <summary>The requests so far, except for the proxy's health checks.</summary>
     public ConcurrentQueue<ForwardedRequest> Requests { get; } = new();
@@ -46,21 +40,16 @@ internal sealed class Upstream : IAsyncDisposable
     /// <summary>Precedes each relayed target, so that a proxy can serve any mount at its root.</summary>
     public string PathPrefix { get; set; } = "";
 
-    public static async Task<Upstream> StartAsync(Uri service)
-    {
-        var upstream = new Upstream(service);
-        await upstream._server.StartAsync(TestContext.Current.CancellationToken);
-        return upstream;
-    }
+    public static Task<Upstream> StartAsync(Uri service) => ListenAsync(new Upstream(service));
 
     /// <summary>Creates a URL whose path is sent without normalization.</summary>
     public static Uri ExactUrl(Uri server, string target) => new(
         server.GetLeftPart(UriPartial.Authority) + target,
         new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
 
-    public async ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
-        await _server.DisposeAsync();
+        await base.DisposeAsync();
         _client.Dispose();
     }
 

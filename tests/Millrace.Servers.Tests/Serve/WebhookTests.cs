@@ -1,7 +1,6 @@
 using System.Net;
-using System.Net.Sockets;
-using System.Text;
 using System.Text.Json;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -12,21 +11,25 @@ public sealed class WebhookTests
 {
     private const string Secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
     private static readonly string[] Networks = ["127.0.0.1/32"];
-    private static readonly byte[] NoContentResponse =
-        "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n"u8.ToArray();
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task Job_WithAWebhook_SendsASignedRequestAndLogsTheDelivery()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        await using var service = await Service.StartAsync(Settings(((IPEndPoint)listener.LocalEndpoint).Port));
-        var hearing = ReceiveWebhookAsync(listener);
+        var received = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var receiver = await StubServer.StartAsync(async context =>
+        {
+            var request = context.Request;
+            using var body = new StreamReader(request.Body);
+            var headers = string.Concat(request.Headers.Select(header => $"{header.Key}: {header.Value}\r\n"));
+            received.TrySetResult(
+                $"{request.Method} {request.Path} {request.Protocol}\r\n{headers}{await body.ReadToEndAsync()}");
+        });
+        await using var service = await Service.StartAsync(Settings(receiver.Port));
 
         var job = await SubmitAsync(service, "width=30&webhook=ear");
-        var heard = await hearing.WaitAsync(Wait.DefaultTimeout, Cancel);
+        var heard = await received.Task.WaitAsync(Wait.DefaultTimeout, Cancel);
 
         Assert.StartsWith("POST /hook HTTP/1.1\r\n", heard, StringComparison.Ordinal);
         Assert.Contains($"webhook-id: msg_{job:N}_succeeded\r\n", heard, StringComparison.Ordinal);
@@ -79,17 +82,5 @@ public sealed class WebhookTests
         if (!answer.IsSuccessStatusCode) return null;
         using var json = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(Cancel));
         return json.RootElement.GetProperty("state").GetString();
-    }
-
-    private static async Task<string> ReceiveWebhookAsync(TcpListener listener)
-    {
-        using var connection = await listener.AcceptTcpClientAsync(Cancel);
-        var stream = connection.GetStream();
-        var heard = new StringBuilder();
-        var buffer = new byte[16 * 1024];
-        while (!heard.ToString().EndsWith("}}", StringComparison.Ordinal))
-            heard.Append(Encoding.UTF8.GetString(buffer, 0, await stream.ReadAsync(buffer, Cancel)));
-        await stream.WriteAsync(NoContentResponse, Cancel);
-        return heard.ToString();
     }
 }

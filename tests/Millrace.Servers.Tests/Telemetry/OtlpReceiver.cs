@@ -1,29 +1,17 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 
 namespace Millrace.Servers.Tests.Telemetry;
 
 /// <summary>
 /// An HTTP server that accepts any request and stores the raw bodies of OTLP traces, logs and metrics.
 /// </summary>
-internal sealed class OtlpReceiver : IAsyncDisposable
+internal sealed class OtlpReceiver : StubServer
 {
-    private readonly WebApplication _app;
-
-    private OtlpReceiver()
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        _app = builder.Build();
-        _app.Run(HandleAsync);
-    }
-
-    public string Address => _app.Urls.First();
+    private OtlpReceiver() => App.Run(HandleAsync);
 
     /// <summary>Environment variables that make a service export to this receiver at short intervals.</summary>
     public (string Name, string Value)[] Environment =>
@@ -43,12 +31,7 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     /// <inheritdoc cref="Traces"/>
     public ConcurrentQueue<byte[]> Metrics { get; } = [];
 
-    public static async Task<OtlpReceiver> OpenAsync()
-    {
-        var receiver = new OtlpReceiver();
-        await receiver._app.StartAsync(TestContext.Current.CancellationToken);
-        return receiver;
-    }
+    public static Task<OtlpReceiver> OpenAsync() => ListenAsync(new OtlpReceiver());
 
     /// <summary>Returns whether a span with the given name was received for the given trace.</summary>
     public bool HasSpan(string name, string traceId) => Traces.Any(body => IsNear(
@@ -57,8 +40,6 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     /// <summary>Returns whether any of the bodies contains the text.</summary>
     public static bool Has(IEnumerable<byte[]> bodies, string text) =>
         bodies.Any(body => body.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
-
-    public ValueTask DisposeAsync() => _app.DisposeAsync();
 
     // An encoded span starts with the trace ID, followed by the span ID, the parent ID and the length-prefixed name
     // (field 5).

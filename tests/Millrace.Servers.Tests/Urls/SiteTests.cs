@@ -163,7 +163,7 @@ public sealed class SiteTests
         await server.AdminAsync(HttpMethod.Put, "/first/pictures", new { unsigned = true });
         await server.UntilAsync($"{server.Prefix}/unsafe/w:30/plain/{Original}", 200);
 
-        foreach (var (source, status) in new[] { (LocalFile, 400), (origin.Url + "/a.png", 403) })
+        foreach (var (source, status) in new[] { (LocalFile, 400), (origin.Address + "/a.png", 403) })
         {
             (await server.PostAsync("/v1/jobs", new { source, transform = "width=30" })).AssertError(status, " add'");
             (await server.PostAsync("/v1/originals:copy", new { source, path = "b.png" })).AssertError(status, " add'");

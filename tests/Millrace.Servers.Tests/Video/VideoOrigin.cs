@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
+using Millrace.Engines;
 
 namespace Millrace.Servers.Tests.Video;
 
@@ -11,30 +9,21 @@ namespace Millrace.Servers.Tests.Video;
 /// Serves the files of a directory, and counts the bytes that it reads. The query <c>?whole</c> disables ranges, and
 /// <c>?changing</c> gives each response another ETag.
 /// </summary>
-internal sealed class VideoOrigin(WebApplication app, string directory) : IAsyncDisposable
+internal sealed class VideoOrigin(string directory) : StubServer
 {
     private long _bytesRead;
-
-    public string Url => app.Urls.Single();
 
     public long BytesRead => Interlocked.Read(ref _bytesRead);
 
     /// <summary>The path and the Range header of each request.</summary>
     public ConcurrentQueue<(string Path, string Range)> Requests { get; } = [];
 
-    public static async Task<VideoOrigin> StartAsync(string directory)
+    public static Task<VideoOrigin> StartAsync(string directory)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(server => server.Listen(IPAddress.Loopback, 0));
-        builder.Services.AddLogging();
-        var app = builder.Build();
-        var origin = new VideoOrigin(app, directory);
-        app.Run(origin.RespondAsync);
-        await app.StartAsync(TestContext.Current.CancellationToken);
-        return origin;
+        var origin = new VideoOrigin(directory);
+        origin.App.Run(origin.RespondAsync);
+        return ListenAsync(origin);
     }
-
-    public ValueTask DisposeAsync() => app.DisposeAsync();
 
     private Task RespondAsync(HttpContext context)
     {

@@ -20,7 +20,7 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     [InlineData("/clip.mov%3Fwhole")]
     public async Task ImageUrl_OfAVideo_ReturnsTheFrame(string source)
     {
-        var url = source.StartsWith('/') ? server.Origin.Url + source : source;
+        var url = source.StartsWith('/') ? server.Origin.Address + source : source;
 
         await AssertFrameAsync(await Client.GetByteArrayAsync($"/unsafe/vts:12.5/f:png/plain/{url}", Cancel), "0.5");
     }
@@ -35,7 +35,7 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
         var before = server.Origin.BytesRead;
 
         var image = await Client.GetByteArrayAsync(
-            $"/unsafe/vts:401.5/f:png/plain/{server.Origin.Url}/{file.Name}", Cancel);
+            $"/unsafe/vts:401.5/f:png/plain/{server.Origin.Address}/{file.Name}", Cancel);
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{server.Origin.BytesRead - before} of {file.Length} bytes");
         Assert.InRange(file.Length, 500_000_000, 600_000_000);
@@ -55,7 +55,7 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     {
         await server.RunFfmpegAsync($"{recipe} {name}");
 
-        await Client.GetByteArrayAsync($"/unsafe/vts:1/f:png/plain/{server.Origin.Url}/{name}%3Fv=1.2", Cancel);
+        await Client.GetByteArrayAsync($"/unsafe/vts:1/f:png/plain/{server.Origin.Address}/{name}%3Fv=1.2", Cancel);
 
         var ranges = server.Origin.Requests.Where(one => one.Path == "/" + name).Select(one => one.Range).ToList();
         Assert.Equal((firstRange, wholeRequests), (ranges[0], ranges.Count(range => range.Length == 0)));
@@ -64,7 +64,8 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     [Fact]
     public async Task ImageUrl_ForSeveralTimes_CachesEach()
     {
-        string[] urls = [.. ((int[])[3, 9, 3, 9]).Select(at => $"/unsafe/vts:{at}/plain/{server.Origin.Url}/clip.mov")];
+        string[] urls =
+            [.. ((int[])[3, 9, 3, 9]).Select(at => $"/unsafe/vts:{at}/plain/{server.Origin.Address}/clip.mov")];
         foreach (var url in urls[..2]) await Client.GetByteArrayAsync(url, Cancel);
 
         foreach (var url in urls[2..])
@@ -83,7 +84,7 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
         string options, string query, HttpStatusCode expected)
     {
         using var response =
-            await Client.GetAsync($"/unsafe/{options}/plain/{server.Origin.Url}/clip.mov{query}", Cancel);
+            await Client.GetAsync($"/unsafe/{options}/plain/{server.Origin.Address}/clip.mov{query}", Cancel);
 
         Assert.Equal(expected, response.StatusCode);
     }
@@ -126,7 +127,7 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
 
         using var codec = await Client.GetAsync("/unsafe/plain/local:///other.mov", Cancel);
         using var size =
-            await Client.GetAsync($"/unsafe/msfs:900000/plain/{server.Origin.Url}/clip.mov%3Fwhole", Cancel);
+            await Client.GetAsync($"/unsafe/msfs:900000/plain/{server.Origin.Address}/clip.mov%3Fwhole", Cancel);
 
         Assert.Matches("qtrle(?!.*PNG)", await codec.Content.ReadAsStringAsync(Cancel));
         Assert.Contains("Range", await size.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);

@@ -1,49 +1,31 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.Logging;
+using Millrace.Engines;
 
 namespace Millrace.Storage.Tests.S3;
 
 /// <summary>
 /// An HTTP proxy in front of an S3 store. A test decides whether to forward, modify or respond to each request.
 /// </summary>
-internal sealed class S3Proxy : IAsyncDisposable
+internal sealed class S3Proxy : StubServer
 {
-    private readonly WebApplication _app;
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _target;
-    private readonly Func<HttpContext, S3Proxy, Task> _rule;
 
     private S3Proxy(Uri target, int port, Func<HttpContext, S3Proxy, Task> rule)
+        : base(new(IPAddress.Loopback, port))
     {
-        (_target, _rule) = (target, rule);
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel =>
-        {
-            kestrel.Limits.MaxRequestBodySize = null;
-            kestrel.Listen(IPAddress.Loopback, port, listen => listen.Protocols = HttpProtocols.Http1);
-        });
-        _app = builder.Build();
-        _app.Run(context => _rule(context, this));
+        _target = target;
+        App.Run(context => rule(context, this));
     }
-
-    /// <summary>The URL that the proxy listens on.</summary>
-    public Uri Endpoint => new(_app.Urls.First());
 
     /// <summary>Starts a proxy.</summary>
     /// <param name="target">The endpoint of the real store.</param>
     /// <param name="rule">The handler for each request.</param>
     /// <param name="port">The port to listen on, or 0 for any free port.</param>
-    public static async Task<S3Proxy> OpenAsync(Uri target, Func<HttpContext, S3Proxy, Task> rule, int port = 0)
-    {
-        var proxy = new S3Proxy(target, port, rule);
-        await proxy._app.StartAsync();
-        return proxy;
-    }
+    public static Task<S3Proxy> OpenAsync(Uri target, Func<HttpContext, S3Proxy, Task> rule, int port = 0) =>
+        ListenAsync(new S3Proxy(target, port, rule));
 
     /// <summary>Forwards a request and copies the response to the client.</summary>
     public async Task PassAsync(HttpContext context)
@@ -75,10 +57,10 @@ internal sealed class S3Proxy : IAsyncDisposable
         return await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, context.RequestAborted);
     }
 
-    public async ValueTask DisposeAsync()
+    public override ValueTask DisposeAsync()
     {
         _client.Dispose();
-        await _app.DisposeAsync();
+        return base.DisposeAsync();
     }
 
     // Uses the raw request target, because the signature covers its percent-encoding.

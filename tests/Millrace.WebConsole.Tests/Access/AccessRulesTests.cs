@@ -1,11 +1,10 @@
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
+using Millrace.Engines;
 using Millrace.WebConsole.Access;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Layout;
@@ -67,8 +66,8 @@ public sealed class AccessRulesTests
     [InlineData(503, false)]
     public async Task Recheck_EndsTheSessionOnlyIfManagementRejectsTheCredential(int status, bool ends)
     {
-        await using var management = await StartManagementAsync(Results.Problem(statusCode: status));
-        await using var services = CreateServices(CreateEnvironment(management.Urls.Single()));
+        await using var management = await StubServer.StartAsync(Results.Problem(statusCode: status).ExecuteAsync);
+        await using var services = CreateServices(CreateEnvironment(management.Address));
         var (session, hasEnded) = (BeginSession(services, CreateOperator(OperatorRole.Owner)), false);
         session.Ended += () => hasEnded = true;
 
@@ -95,8 +94,9 @@ public sealed class AccessRulesTests
     [InlineData(OperatorRole.Owner, 2)]
     public async Task TenantSettings_OfferOnlyTheActionsOfTheRole(OperatorRole role, int buttons)
     {
-        await using var management = await StartManagementAsync(Results.Text("""{"items":[]}""", "application/json"));
-        await using var services = CreateServices(CreateEnvironment(management.Urls.Single()));
+        await using var management = await StubServer.StartAsync(
+            Results.Text("""{"items":[]}""", "application/json").ExecuteAsync);
+        await using var services = CreateServices(CreateEnvironment(management.Address));
         BeginSession(services, CreateOperator(role));
         await using var renderer = new HtmlRenderer(services, NullLoggerFactory.Instance);
         var parameters = ParameterView.FromDictionary(new Dictionary<string, object?>
@@ -133,16 +133,6 @@ public sealed class AccessRulesTests
         var session = services.GetRequiredService<ConsoleSession>();
         session.Begin(new Visitor(user, new ClientInfo(null, "http", "localhost", "")));
         return session;
-    }
-
-    private static async Task<WebApplication> StartManagementAsync(IResult response)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        var app = builder.Build();
-        app.Run(response.ExecuteAsync);
-        await app.StartAsync(Cancel);
-        return app;
     }
 
     private sealed class FixedNavigation : NavigationManager

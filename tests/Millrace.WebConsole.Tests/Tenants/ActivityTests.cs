@@ -1,8 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Playwright;
+using Millrace.Engines;
 using Millrace.Testing;
 using static Microsoft.Playwright.Assertions;
 
@@ -17,7 +16,7 @@ public sealed class ActivityTests(ConsoleFixture console)
     public async Task Job_AppearsWithItsResultDeliveryAndUsage()
     {
         using var messages = new SemaphoreSlim(0);
-        await using var receiver = await StartReceiverAsync(messages);
+        await using var receiver = await StubServer.StartAsync(_ => Task.FromResult(messages.Release()));
         var server = await console.GetServerAsync();
         var tenant = await server.CreateTenantAsync("Activity");
         using var client = server.CreateClient(tenant.Key);
@@ -25,7 +24,7 @@ public sealed class ActivityTests(ConsoleFixture console)
         var page = tab.Page;
 
         await page.Field("Endpoint name").FillAsync("app");
-        await page.Field("Endpoint URL").FillAsync(receiver.Urls.Single());
+        await page.Field("Endpoint URL").FillAsync(receiver.Address);
         await page.Button("Save endpoint").ClickAsync();
         Assert.StartsWith("whsec_", Assert.Single(await page.TakeSecretsAsync()));
         using var photo = new ByteArrayContent(TestFiles.Photo("p2x-kodak23.jpg"));
@@ -61,19 +60,5 @@ public sealed class ActivityTests(ConsoleFixture console)
         await Expect(page.Locator(".chart-column > div")).ToHaveCountAsync(1);
         await tab.CheckAsync();
         Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
-    }
-
-    private static async Task<WebApplication> StartReceiverAsync(SemaphoreSlim messages)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        var receiver = builder.Build();
-        receiver.Run(_ =>
-        {
-            messages.Release();
-            return Task.CompletedTask;
-        });
-        await receiver.StartAsync(Token);
-        return receiver;
     }
 }

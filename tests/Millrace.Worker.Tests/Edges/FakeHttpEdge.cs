@@ -1,51 +1,35 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Net.WebSockets;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Microsoft.Extensions.Logging;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
+using Millrace.Engines;
 
 namespace Millrace.Worker.Tests.Edges;
 
 /// <summary>A fake edge that serves the worker protocol over HTTP, with responses configured by the test.</summary>
-internal sealed class FakeHttpEdge : IAsyncDisposable
+internal sealed class FakeHttpEdge : StubServer
 {
     public const string Secret = "0123456789abcdef";
 
-    private readonly WebApplication _app;
     private WebSocket? _session;
 
     private FakeHttpEdge(TestAuthority? authority)
+        : base(configure: listener => UseMutualTls(listener, authority))
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseKestrelHttpsConfiguration();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
-        {
-            if (authority is null) return;
-            listen.UseHttps(https =>
-            {
-                https.ServerCertificate = authority.Edge;
-                https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
-                https.ClientCertificateValidation = (certificate, _, _) => authority.Certifies(certificate);
-            });
-        }));
-        _app = builder.Build();
-        _app.UseWebSockets();
-        _app.Use(CheckAsync);
-        _app.Map(WorkerProtocolHttp.SessionPath, SessionAsync);
-        _app.MapGet(WorkerProtocolHttp.SourcePath + "{id}", context => OnFetch(context));
-        _app.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", HandleReleaseClaimAsync);
-        _app.MapPost(WorkerProtocolHttp.ResultPath + "{id}", ResultAsync);
-        _app.MapPost(WorkerProtocolHttp.StrikesPath, StrikesAsync);
+        App.UseWebSockets();
+        App.Use(CheckAsync);
+        App.Map(WorkerProtocolHttp.SessionPath, SessionAsync);
+        App.MapGet(WorkerProtocolHttp.SourcePath + "{id}", context => OnFetch(context));
+        App.MapDelete(WorkerProtocolHttp.SourcePath + "{id}", HandleReleaseClaimAsync);
+        App.MapPost(WorkerProtocolHttp.ResultPath + "{id}", ResultAsync);
+        App.MapPost(WorkerProtocolHttp.StrikesPath, StrikesAsync);
     }
-
-    public string Address => _app.Urls.First();
 
     /// <summary>Handles a fetch. By default, grants the claim and returns three bytes without a watermark.</summary>
     public Func<HttpContext, Task> OnFetch { get; set; } = context => GrantAsync(context, [1, 2, 3], []);
@@ -80,12 +64,8 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
     public System.Threading.Channels.Channel<string> ReleasedClaims { get; } =
         System.Threading.Channels.Channel.CreateUnbounded<string>();
 
-    public static async Task<FakeHttpEdge> StartAsync(TestAuthority? authority = null)
-    {
-        var edge = new FakeHttpEdge(authority);
-        await edge._app.StartAsync(TestContext.Current.CancellationToken);
-        return edge;
-    }
+    public static Task<FakeHttpEdge> StartAsync(TestAuthority? authority = null) =>
+        ListenAsync(new FakeHttpEdge(authority));
 
     public static async Task GrantAsync(HttpContext context, byte[] source, byte[] watermark)
     {
@@ -102,7 +82,16 @@ internal sealed class FakeHttpEdge : IAsyncDisposable
     /// <summary>Aborts the session without a close handshake.</summary>
     public void Drop() => _session!.Abort();
 
-    public async ValueTask DisposeAsync() => await _app.DisposeAsync();
+    private static void UseMutualTls(ListenOptions listener, TestAuthority? authority)
+    {
+        if (authority is null) return;
+        listener.UseHttps(https =>
+        {
+            https.ServerCertificate = authority.Edge;
+            https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
+            https.ClientCertificateValidation = (certificate, _, _) => authority.Certifies(certificate);
+        });
+    }
 
     private static Task CheckAsync(HttpContext context, RequestDelegate next)
     {

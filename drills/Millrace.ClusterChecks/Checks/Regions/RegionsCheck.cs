@@ -32,8 +32,7 @@ internal sealed class RegionsCheck(Scene scene, ImageOrigin origin)
         Console.Out.WriteLine($"starting management and two regions; logs in {options.Folder}");
         await using var installation = await Installation.StartAsync(options, cancellationToken);
         var photos = new Photos(options.Root);
-        await using var origin = new ImageOrigin(photos);
-        await origin.StartAsync(cancellationToken);
+        await using var origin = await ImageOrigin.StartAsync(photos);
         var tenants = await Tenants.CreateAsync(installation, origin.Image, cancellationToken);
         using var client = new RegionalClient(installation, photos.Smallest, cancellationToken);
         var scene = new Scene(installation, tenants, client, new Verdict("regions"), cancellationToken);

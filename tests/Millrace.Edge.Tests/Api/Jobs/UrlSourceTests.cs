@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Api.Jobs;
@@ -16,7 +17,7 @@ public sealed class UrlSourceTests
     [Fact]
     public async Task Post_AllowedUrl_CopiesImageAtAcceptance()
     {
-        await using var origin = await Origin.StartAsync(context => SendAsync(context, FakeImages.Png()));
+        await using var origin = await StubServer.StartAsync(context => SendAsync(context, FakeImages.Png()));
         await using var server = await StartAsync(origin);
 
         using var response = await SubmitAsync(server, origin, "/a.png?size=large");
@@ -35,7 +36,7 @@ public sealed class UrlSourceTests
     [InlineData(500, 502, "source-failed")]
     public async Task Post_WhenSourceReturnsUnexpectedStatus_ReportsError(int answered, int status, string code)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             context.Response.StatusCode = answered;
             return Task.CompletedTask;
@@ -58,7 +59,7 @@ public sealed class UrlSourceTests
     public async Task Post_DisallowedUrl_IsRejectedWithoutConnecting(string url)
     {
         var asked = 0;
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             asked++;
             return SendAsync(context, FakeImages.Png());
@@ -75,7 +76,7 @@ public sealed class UrlSourceTests
     [Fact]
     public async Task Post_RedirectingUrl_FollowsOnlyAllowedSources()
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             var path = context.Request.Path.Value;
             if (path == "/there.png") return SendAsync(context, FakeImages.Png());
@@ -96,7 +97,7 @@ public sealed class UrlSourceTests
     [InlineData(false)]
     public async Task Post_OversizedSource_IsRejectedWithOrWithoutContentLength(bool says)
     {
-        await using var origin = await Origin.StartAsync(async context =>
+        await using var origin = await StubServer.StartAsync(async context =>
         {
             if (says) context.Response.ContentLength = 1_000_000;
             await context.Response.Body.WriteAsync(FakeImages.Png(bytes: 1_000_000), context.RequestAborted);
@@ -114,7 +115,7 @@ public sealed class UrlSourceTests
     [InlineData(true)]
     public async Task Post_WhenSourceHangs_TimesOut(bool afterItsHead)
     {
-        await using var origin = await Origin.StartAsync(async context =>
+        await using var origin = await StubServer.StartAsync(async context =>
         {
             if (afterItsHead) await context.Response.Body.WriteAsync(FakeImages.Png().AsMemory(0, 50));
             if (afterItsHead) await context.Response.Body.FlushAsync();
@@ -130,7 +131,7 @@ public sealed class UrlSourceTests
     [Fact]
     public async Task Post_WhenDownloadIsInterrupted_Returns502()
     {
-        await using var origin = await Origin.StartAsync(async context =>
+        await using var origin = await StubServer.StartAsync(async context =>
         {
             context.Response.ContentLength = 200;
             await context.Response.Body.WriteAsync(FakeImages.Png().AsMemory(0, 50));
@@ -149,7 +150,7 @@ public sealed class UrlSourceTests
     public async Task Post_ResumedAfterTheImageChanged_StoresTheImageOfItsRecord()
     {
         var width = 40;
-        await using var origin = await Origin.StartAsync(context => SendAsync(context, FakeImages.Png(width++)));
+        await using var origin = await StubServer.StartAsync(context => SendAsync(context, FakeImages.Png(width++)));
         await using var server = await StartAsync(origin);
         server.Store.Failure = new(3, Happens: false, Lasts: true);
         using var first = await SubmitAsync(server, origin, "/a.png", ("Idempotency-Key", "one"));
@@ -168,7 +169,7 @@ public sealed class UrlSourceTests
     public async Task Post_SameUrlAndKey_ReturnsSameJobEvenIfImageChanged()
     {
         var sides = 40;
-        await using var origin = await Origin.StartAsync(context => SendAsync(context, FakeImages.Png(sides++)));
+        await using var origin = await StubServer.StartAsync(context => SendAsync(context, FakeImages.Png(sides++)));
         await using var server = await StartAsync(origin);
 
         using var first = await SubmitAsync(server, origin, "/a.png", ("Idempotency-Key", "\"one\""));
@@ -194,18 +195,18 @@ public sealed class UrlSourceTests
     private static void AddSmallLimits(IServiceCollection services) =>
         services.AddSingleton(new ImageLimits { BytesMax = 500_000 });
 
-    private static Task<JobServer> StartAsync(Origin origin, params (string Key, string Value)[] settings) =>
+    private static Task<JobServer> StartAsync(StubServer origin, params (string Key, string Value)[] settings) =>
         StartAsync(null, origin, settings);
 
     private static Task<JobServer> StartAsync(
-        JobServerParts? parts, Origin origin, params (string Key, string Value)[] settings) =>
+        JobServerParts? parts, StubServer origin, params (string Key, string Value)[] settings) =>
         JobServer.StartAsync(parts, [
-            .. Origin.Loopback, ("Edge:Jobs:UrlSources:0:Scheme", "http"),
+            .. StubServer.Loopback, ("Edge:Jobs:UrlSources:0:Scheme", "http"),
             ("Edge:Jobs:UrlSources:0:HostSuffix", "127.0.0.1"), ("Edge:Jobs:UrlSources:0:Port", origin.WithPort("{0}")),
             .. settings]);
 
     private static Task<HttpResponseMessage> SubmitAsync(
-        JobServer server, Origin origin, string path = "/a.png", params (string, string)[] headers) =>
+        JobServer server, StubServer origin, string path = "/a.png", params (string, string)[] headers) =>
         server.SubmitJsonAsync(
             new { source = origin.WithPort("http://127.0.0.1:{0}" + path), transform = "width=10" }, headers);
 

@@ -3,7 +3,7 @@ using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;
 
@@ -17,7 +17,7 @@ public sealed class HttpOriginTests
     [InlineData("br")]
     public async Task Fetch_EncodedBody_AppliesLimitToDecodedBytes(string encoding)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             var body = Compress(FakeImages.Png(bytes: GetNumber(context)), encoding);
             (context.Response.Headers.ContentEncoding, context.Response.ContentLength) = (encoding, body.Length);
@@ -37,7 +37,7 @@ public sealed class HttpOriginTests
     [InlineData("br")]
     public async Task Fetch_CorruptEncoding_Fails(string encoding)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             context.Response.Headers.ContentEncoding = encoding;
             return context.Response.Body.WriteAsync(Enumerable.Repeat((byte)0xFF, 100).ToArray()).AsTask();
@@ -57,7 +57,7 @@ public sealed class HttpOriginTests
     public async Task Fetch_UnrequestedRange_IsAcceptedOnlyIfItIsTheWholeFile(string? range, bool isAccepted)
     {
         var file = FakeImages.Png(bytes: 200);
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             (context.Response.StatusCode, context.Response.Headers.ContentRange) = (206, range);
             context.Response.ContentLength = file.Length;
@@ -71,7 +71,7 @@ public sealed class HttpOriginTests
     [Fact]
     public async Task Fetch_FollowsTenRedirects()
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             if (GetNumber(context) is > 0 and var left) context.Response.Redirect($"/{left - 1}");
             return Task.CompletedTask;
@@ -86,7 +86,7 @@ public sealed class HttpOriginTests
     public async Task Fetch_KeepsCookiesForOneFetchOnly()
     {
         var cookies = new List<string>();
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             cookies.Add(context.Request.Headers.Cookie.ToString());
             if (context.Request.Path != "/login") return Task.CompletedTask;
@@ -113,7 +113,7 @@ public sealed class HttpOriginTests
     public async Task Fetch_Redirect_RequestsTargetAsWritten(string location, string expected)
     {
         var targets = new List<string>();
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             targets.Add(GetTarget(context));
             var port = context.Connection.LocalPort.ToString(CultureInfo.InvariantCulture);
@@ -133,7 +133,7 @@ public sealed class HttpOriginTests
     public async Task Get_PresignedUrlOf8KiB_IsSentByteForByte(bool isBase64)
     {
         string? received = null;
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             received = GetTarget(context);
             return context.Response.Body.WriteAsync(FakeImages.Png()).AsTask();
@@ -162,7 +162,7 @@ public sealed class HttpOriginTests
     [InlineData(500, "source-failed", "Unavailable")]
     public async Task Fetch_ErrorStatus_IsClassifiedAndReported(int status, string code, string kind)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             context.Response.StatusCode = status;
             return Task.CompletedTask;
@@ -182,7 +182,7 @@ public sealed class HttpOriginTests
     [InlineData(null, null)]
     public async Task Fetch_ReportsExpiresAndMalformedCacheControl(string? expires, int? seconds)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             var headers = context.Response.Headers;
             (headers.Date, headers.Expires, headers.CacheControl) = (Date, expires, "private; max-age=x");
@@ -201,7 +201,7 @@ public sealed class HttpOriginTests
     [InlineData(null, 0)]
     public async Task Fetch_NotModified_RenewsLifetimeOnlyWithNewExpires(string? expires, int seconds)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             context.Response.StatusCode = StatusCodes.Status304NotModified;
             (context.Response.Headers.Date, context.Response.Headers.Expires) = (Date, expires);

@@ -3,7 +3,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Dialects;
 using Millrace.Testing;
 
@@ -118,7 +118,7 @@ public sealed class MountBoundaryTests
             ("Sizes:0", "64"),
         }.Select(each => ($"Pictures:Dialects:{index}:{each.Key}", each.Value)));
         return KeyServer.StartAsync(
-            feed, services => services.AddSingleton<ISourceStore>(store), [.. Origin.Loopback, .. settings]);
+            feed, services => services.AddSingleton<ISourceStore>(store), [.. StubServer.Loopback, .. settings]);
 
         TenantExtras CreateExtras(string[] sources) => new()
         {

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;
 
@@ -37,7 +37,7 @@ public sealed class OriginHeadersTests
     [InlineData("/public/a?to=/private/b", null, Anonymous)]
     public async Task Fetch_SendsHeadersOnlyWithinPrefixAndForListedOwners(string path, string? tenant, string sent)
     {
-        await using var origin = await Origin.StartAsync(RecordAsync);
+        await using var origin = await StubServer.StartAsync(RecordAsync);
         using var sources = new SourceHarness(origin, Settings);
 
         await sources.FetchVersionAsync(path, tenant);
@@ -48,8 +48,8 @@ public sealed class OriginHeadersTests
     [Fact]
     public async Task Fetch_RedirectToAnotherServer_DropsHeaders()
     {
-        await using var origin = await Origin.StartAsync(RecordAsync);
-        await using var other = await Origin.StartAsync(RecordAsync);
+        await using var origin = await StubServer.StartAsync(RecordAsync);
+        await using var other = await StubServer.StartAsync(RecordAsync);
         using var sources = new SourceHarness(origin, Settings);
 
         await sources.FetchVersionAsync(other.WithPort("/private/a?to=http://127.0.0.1:{0}/private/a"));
@@ -72,10 +72,10 @@ public sealed class OriginHeadersTests
     [InlineData("other", Anonymous)]
     public async Task SubmitJob_SendsHeadersOnlyForListedTenant(string listed, string sent)
     {
-        await using var origin = await Origin.StartAsync(RecordAsync);
+        await using var origin = await StubServer.StartAsync(RecordAsync);
         var prefix = origin.WithPort("http://127.0.0.1:{0}/");
         await using var server = await JobServer.StartAsync(null, [
-            .. Origin.Loopback, ("Edge:Jobs:UrlSources:0:Scheme", "http"),
+            .. StubServer.Loopback, ("Edge:Jobs:UrlSources:0:Scheme", "http"),
             ("Edge:Jobs:UrlSources:0:HostSuffix", "127.0.0.1"), ("Edge:Jobs:UrlSources:0:Port", origin.WithPort("{0}")),
             (Entry + "Prefix", prefix), (Entry + "Token", "token"), (Entry + "Tenants:0", listed)]);
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;
@@ -10,14 +10,14 @@ namespace Millrace.Edge.Tests.Delivery.Sources;
 /// <summary>Fetches sources from a loopback origin through <see cref="ImageSources"/>, without an edge.</summary>
 internal sealed class SourceHarness : IDisposable
 {
-    private readonly Origin _origin;
+    private readonly StubServer _origin;
     private readonly ServiceProvider _services;
 
     /// <summary>Creates the services. <c>{0}</c> in a setting's value is replaced with the origin's port.</summary>
-    public SourceHarness(Origin origin, params (string Key, string Value)[] settings)
+    public SourceHarness(StubServer origin, params (string Key, string Value)[] settings)
     {
         _origin = origin;
-        var values = Origin.Loopback.Concat(settings)
+        var values = StubServer.Loopback.Concat(settings)
             .Select(each => KeyValuePair.Create(each.Key, (string?)origin.WithPort(each.Value)));
         _services = new ServiceCollection().AddLogging()
             .AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(values).Build())

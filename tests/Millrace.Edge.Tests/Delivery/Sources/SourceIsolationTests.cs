@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Uploads;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 
 namespace Millrace.Edge.Tests.Delivery.Sources;
 
@@ -18,7 +18,7 @@ public sealed class SourceIsolationTests
     {
         var release = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var arrived = new SemaphoreSlim(0);
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             if (context.Request.Path == "/quick") return Task.CompletedTask;
             arrived.Release();
@@ -44,7 +44,7 @@ public sealed class SourceIsolationTests
     [InlineData(503, "/#", false)]
     public async Task Fetch_AfterFailures_SuspendsOnlyUnavailableHost(int status, string pattern, bool isServed)
     {
-        await using var origin = await Origin.StartAsync(context =>
+        await using var origin = await StubServer.StartAsync(context =>
         {
             if (context.Request.Path != "/good") context.Response.StatusCode = status;
             context.Response.Headers.Location = context.Request.Path.Value;
@@ -63,7 +63,8 @@ public sealed class SourceIsolationTests
     public async Task Fetch_ManyLargeSourcesWithoutContentLength_AllSucceed()
     {
         var image = FakeImages.Png(bytes: 10_000_000);
-        await using var origin = await Origin.StartAsync(context => context.Response.Body.WriteAsync(image).AsTask());
+        await using var origin = await StubServer.StartAsync(
+            context => context.Response.Body.WriteAsync(image).AsTask());
         using var sources = new SourceHarness(
             origin, ("Pictures:Sources:BytesMax", "67108864"), ("Pictures:Sources:Timeout", "00:02:00"));
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
-using Millrace.Edge.Tests.Api.Jobs;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;
@@ -15,12 +15,12 @@ public sealed class TenantSourcesTests
     [Fact]
     public async Task Post_UrlWithApiKey_UsesTenantsAllowedSources()
     {
-        await using var origin = await Origin.StartAsync(
+        await using var origin = await StubServer.StartAsync(
             context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
         var feed = KeyServer.CreateFeed();
         var source = new AllowedSource("http", "127.0.0.1", origin.Port);
         feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new TenantExtras { Sources = [source] } });
-        await using var server = await KeyServer.StartAsync(feed, Origin.Loopback);
+        await using var server = await KeyServer.StartAsync(feed, StubServer.Loopback);
         var json = $$"""{"source": "{{origin.WithPort("http://127.0.0.1:{0}/a.png")}}", "transform": "width=10"}""";
 
         using var own = await server.SendAsync(HttpMethod.Post, JobServer.Path, KeyServer.Own, Json(json));
@@ -33,12 +33,12 @@ public sealed class TenantSourcesTests
     [Fact]
     public async Task Url_IsStoredAndConvertedOnlyForItsTenant_AndAJobNamesItWithoutItsQuery()
     {
-        await using var origin = await Origin.StartAsync(
+        await using var origin = await StubServer.StartAsync(
             context => context.Response.Body.WriteAsync(FakeImages.Png()).AsTask());
         var feed = KeyServer.CreateFeed();
         var allowed = new AllowedSource("http", "127.0.0.1", origin.Port);
         feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new TenantExtras { Sources = [allowed] } });
-        await using var server = await KeyServer.StartAsync(feed, Origin.Loopback);
+        await using var server = await KeyServer.StartAsync(feed, StubServer.Loopback);
         var url = origin.WithPort("http://127.0.0.1:{0}/a.png");
 
         foreach (var (key, status) in new[] { (KeyServer.Own, 200), (KeyServer.Other, 403) })
