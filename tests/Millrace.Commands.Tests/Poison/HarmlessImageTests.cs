@@ -36,7 +36,7 @@ public sealed class HarmlessImageTests
             """{ "Worker": { "Pool": { "ConversionTimeout": "00:00:05" } } }""");
         var (responses, busy) = await StartSrcsetAsync(service);
 
-        Assert.All(busy, kernel => Assert.True(Signals.TrySend(kernel, signal)));
+        Assert.All(busy, kernel => Assert.True(Signals.TrySend(kernel, signal)), throwIfEmpty: true);
 
         await responses;
         await service.ConvertToBytesAsync(Photo);

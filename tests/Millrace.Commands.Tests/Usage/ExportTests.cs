@@ -82,7 +82,7 @@ public sealed class ExportTests : IAsyncLifetime
 
         Assert.Equal(1, exitCode);
         Assert.Contains("Skipped tenant 'b'", errors, StringComparison.Ordinal);
-        Assert.All(events, CheckMeterEvent);
+        Assert.All(events, CheckMeterEvent, throwIfEmpty: true);
         Assert.Equal(await SumAsync("a"), events.Sum(Value));
         Assert.All(events, one => Assert.Equal("cus_1", Text(one.GetProperty("payload"), "stripe_customer_id")));
         Assert.DoesNotContain(events, one => Value(one) == 0);

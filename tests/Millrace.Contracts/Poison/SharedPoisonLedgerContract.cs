@@ -21,6 +21,7 @@ public abstract class SharedPoisonLedgerContract : PoisonLedgerContract
 
         Assert.Equal(PoisonVerdict.Quarantined, await StrikeAsync(other, Image(1)));
         await Wait.UntilAsync(() => GetVerdict(one, Image(1)) == PoisonVerdict.Quarantined, "the strike is replicated");
+        Assert.NotEmpty(one.List());
         Assert.Equal(one.List(), other.List());
     }
 

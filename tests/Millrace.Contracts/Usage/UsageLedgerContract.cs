@@ -193,6 +193,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
         {
             apart.AddRange(await ledger.RowsAsync(tenant, history.From, history.Until));
         }
+        Assert.NotEmpty(rows);
         Assert.Equal(apart.OrderBy(row => row.Id), rows.OrderBy(row => row.Id));
         Assert.Equal(rows.Count, rows.Select(row => row.Id).Distinct().Count());
         Assert.All(rows, row => Assert.Matches("^[0-9a-f]{32}$", row.Id));
@@ -210,6 +211,7 @@ public abstract partial class UsageLedgerContract : IAsyncLifetime
         foreach (var batch in history.Batches) await ledger.PutAsync(batch);
 
         var after = await ledger.RowsAsync(null, history.From, history.Until);
+        Assert.NotEmpty(before);
         Assert.Equal(before.OrderBy(row => row.Id), after.OrderBy(row => row.Id));
     }
 

@@ -105,7 +105,8 @@ public sealed class InvalidHistoryTests
     {
         var rulings = TestHistory.Check(TestHistory.Valid());
 
-        Assert.All(rulings, ruling => Assert.Equal((CheckState.Holds, ruling.Judge), (ruling.State, ruling.Judge)));
+        Assert.All(rulings, ruling => Assert.Equal((CheckState.Holds, ruling.Judge), (ruling.State, ruling.Judge)),
+            throwIfEmpty: true);
         Assert.Equal(CheckState.Holds, HistoryChecker.Summarize(rulings));
     }
 

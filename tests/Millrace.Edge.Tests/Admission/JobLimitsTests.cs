@@ -34,6 +34,7 @@ public sealed class JobLimitsTests
         var retry = await server.SubmitAsync(headers: ("Idempotency-Key", "a"));
         var other = await server.SubmitAsync(headers: ("Idempotency-Key", "b"));
 
+        Assert.NotNull(first.Headers.Location);
         Assert.Equal(first.Headers.Location, retry.Headers.Location);
         await other.ProblemAsync(429, "jobs-open-limited");
     }

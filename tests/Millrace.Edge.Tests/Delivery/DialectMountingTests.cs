@@ -52,6 +52,7 @@ public sealed class DialectMountingTests
         using var size = await server.GetAsync("/sizes" + Imgproxy);
         using var source = await server.GetAsync("/sources" + Imgproxy);
 
+        Assert.NotNull(first.Headers.ETag);
         Assert.Equal(first.Headers.ETag, same.Headers.ETag);
         Assert.DoesNotContain("miss", same.Headers.GetValues("Cache-Status").Single(), StringComparison.Ordinal);
         Assert.Equal(TimeSpan.FromMinutes(1), same.Headers.CacheControl!.MaxAge);

@@ -87,6 +87,7 @@ public sealed class ImageUrlEndpointTests
         using var answer = await server.SendAsync(HttpMethod.Head, Photo, Cancel);
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        Assert.NotNull(got.Headers.ETag);
         Assert.Equal(got.Headers.ETag, answer.Headers.ETag);
         Assert.Equal(got.Content.Headers.ContentLength, answer.Content.Headers.ContentLength);
         Assert.Empty(await answer.TextAsync());

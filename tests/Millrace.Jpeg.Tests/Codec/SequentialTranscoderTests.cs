@@ -63,6 +63,7 @@ public sealed class SequentialTranscoderTests
     [Fact]
     public void Rewrite_WithFewExtraBytesAfterScan_DropsThem()
     {
+        Assert.NotNull(SequentialTranscoder.Rewrite(Small));
         Assert.Equal(SequentialTranscoder.Rewrite(Small), SequentialTranscoder.Rewrite(WithStray(3)));
         Assert.Null(SequentialTranscoder.Rewrite(WithStray(9)));
     }

@@ -82,7 +82,8 @@ public sealed class AnimationTests(Kernels kernels)
 
         var result = await kernels.ConvertAsync(Gif, "watermark=upload&watermark-gravity=south-east", mark);
 
-        Assert.All(Raster.Frames(result.Bytes), frame => ColorAssert.Near(ColorAssert.White, frame[35, 25], 20));
+        Assert.All(Raster.Frames(result.Bytes), frame => ColorAssert.Near(ColorAssert.White, frame[35, 25], 20),
+            throwIfEmpty: true);
     }
 
     [Fact]

@@ -109,7 +109,7 @@ public sealed class CanvasTests(Kernels kernels)
         {
             Near(Clear, each.First[0, 0]);
             Near(each.Second, each.First[25, 20], 8);
-        });
+        }, throwIfEmpty: true);
     }
 
     [Fact]

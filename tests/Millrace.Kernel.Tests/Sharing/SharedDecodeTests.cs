@@ -42,7 +42,7 @@ public sealed class SharedDecodeTests
         await using var kernel = await StartAsync();
         var source = await ConvertSeparatelyAsync(kernel, TestFiles.Photo("p16-fossa.jpg"), made);
 
-        await AssertSameAsync(source!);
+        await AssertSameAsync(source);
     }
 
     [Fact]
@@ -50,18 +50,19 @@ public sealed class SharedDecodeTests
     {
         var photo = TestFiles.Photo("p16-fossa.jpg");
 
-        await AssertSameAsync(photo[..(photo.Length * 9 / 10)]);
+        await AssertSameAsync(photo[..(photo.Length * 9 / 10)], failure: ConversionFailure.Damaged);
     }
 
     // The decoders report neither kind of damage as an error.
     [Fact]
     public async Task SharedDecode_WithDamageAtTheEnd_MatchesSeparateRequests()
     {
+        const ConversionFailure Failure = ConversionFailure.Damaged;
         var picture = Raster.Noise(128, 128);
         string[][] jobs = [["width=100&format=png&resampling=cubic", "width=90&format=png&resampling=cubic"]];
 
-        await AssertSameAsync(picture.Encode(ImageMagick.MagickFormat.Jpeg)[..^20], jobs);
-        await AssertSameAsync(TiffFile.CreateStreamable(picture, isTiled: true)[..^20], jobs);
+        await AssertSameAsync(picture.Encode(ImageMagick.MagickFormat.Jpeg)[..^20], jobs, Failure);
+        await AssertSameAsync(TiffFile.CreateStreamable(picture, isTiled: true)[..^20], jobs, Failure);
     }
 
     // Only blurring finds the small face, and a rotation adds a second search.
@@ -74,7 +75,7 @@ public sealed class SharedDecodeTests
         var drawing = Portraits.Svg(1_500, 900, (200, 190, 170), (1_000, 120, 30));
         var source = await ConvertSeparatelyAsync(kernel, drawing, "format=jpeg");
 
-        await AssertSameAsync(source!, [
+        await AssertSameAsync(source, [
             [
                 $"width=100&height=200&{Crop}", "width=900&blur-faces=9", $"width=400&height=800&{Crop}",
                 $"width=200&height=100&rotate=90&{Crop}",
@@ -82,7 +83,8 @@ public sealed class SharedDecodeTests
         ]);
     }
 
-    private static async Task AssertSameAsync(byte[] source, string[][]? jobs = null)
+    // Unless a failure is given, every conversion must succeed.
+    private static async Task AssertSameAsync(byte[] source, string[][]? jobs = null, ConversionFailure? failure = null)
     {
         await using var kernel = await StartAsync();
         foreach (var job in jobs ?? Jobs)
@@ -97,10 +99,10 @@ public sealed class SharedDecodeTests
             Assert.Equal(job.Length - 1, answer.Further!.Count);
             foreach (var (outcome, transform) in answer.Further.Prepend(answer.Outcome!).Zip(job))
             {
-                var shared = GetBytes(outcome);
-                var alone = await ConvertSeparatelyAsync(kernel, source, transform);
-                Assert.True(alone is null == shared is null, $"{transform}: {outcome.Reason}");
-                Assert.True(alone.AsSpan().SequenceEqual(shared), $"{transform}: the results differ.");
+                var alone = (await kernel.ConvertAsync(TestKernel.Request(source, transform))).Outcome!;
+                Assert.Equal((transform, failure, failure), (transform, alone.Failure, outcome.Failure));
+                if (failure is not null) continue;
+                Assert.True(GetBytes(alone).SequenceEqual(GetBytes(outcome)), $"{transform}: the results differ.");
             }
         }
     }
@@ -108,13 +110,13 @@ public sealed class SharedDecodeTests
     private static Task<KernelProcess> StartAsync() =>
         TestKernel.StartAsync(TestFiles.ProductionKernel, Cancel, faults: null);
 
-    /// <summary>Converts with a separate request. Returns null if the conversion fails.</summary>
-    private static async Task<byte[]?> ConvertSeparatelyAsync(KernelProcess kernel, byte[] source, string transform) =>
+    private static async Task<byte[]> ConvertSeparatelyAsync(KernelProcess kernel, byte[] source, string transform) =>
         GetBytes((await kernel.ConvertAsync(TestKernel.Request(source, transform))).Outcome!);
 
-    private static byte[]? GetBytes(ConversionOutcome outcome)
+    private static byte[] GetBytes(ConversionOutcome outcome)
     {
         using var image = outcome.Image;
-        return image?.Bytes.ToArray();
+        Assert.True(image is not null, outcome.Reason);
+        return image.Bytes.ToArray();
     }
 }

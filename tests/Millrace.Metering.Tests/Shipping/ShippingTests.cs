@@ -341,6 +341,7 @@ public sealed class ShippingTests : IDisposable
 
         foreach (var batch in batches) await again.PutAsync(batch, Recorder.Cancel);
 
+        Assert.NotEmpty(again.Sums());
         Assert.Equal(_ledger.Sums(), again.Sums());
     }
 

@@ -82,7 +82,8 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
             ToOptions.Create(_store.Options with { PasswordFile = file })).CheckNodesAsync(Token);
         File.Delete(file);
 
-        Assert.All(nodes, node => Assert.Contains("rejected the user name or password", node.Trouble));
+        Assert.All(nodes, node => Assert.Contains("rejected the user name or password", node.Trouble),
+            throwIfEmpty: true);
     }
 
     [Fact]
@@ -94,8 +95,9 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Token);
         var usual = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);
 
-        Assert.All(nodes, node => Assert.Contains("Queue:Rabbit:Heartbeat to 00:00:05", node.Advice));
-        Assert.All(usual, node => Assert.Null(node.Advice));
+        Assert.All(nodes, node => Assert.Contains("Queue:Rabbit:Heartbeat to 00:00:05", node.Advice),
+            throwIfEmpty: true);
+        Assert.All(usual, node => Assert.Null(node.Advice), throwIfEmpty: true);
     }
 
     [Fact]

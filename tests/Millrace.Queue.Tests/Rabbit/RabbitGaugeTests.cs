@@ -69,7 +69,7 @@ public sealed class RabbitGaugeTests(SharedRabbit shared) : IAsyncLifetime
             await Wait.UntilAsync(
                 async () => (results = await diagnostics.CheckNodesAsync(Token)).All(result => result.IsBlocked),
                 "the diagnostics find the alarm on every node");
-            Assert.All(results, result => Assert.Contains($"a {resource} alarm", result.Trouble));
+            Assert.All(results, result => Assert.Contains($"a {resource} alarm", result.Trouble), throwIfEmpty: true);
 
             _store.Ledger(broker: broker);
             await Wait.UntilAsync(() => Read("rabbit.alarm", resource) is [1], "the gauge shows the alarm");

@@ -154,7 +154,8 @@ public sealed class QueryDialectTests(QueryDialectServer server) : IClassFixture
             select $"{name}={value}";
 
         Assert.All(specification["aliases"]!.AsObject(), alias => Assert.All((string[])["2", "1", "red", "top", "min"],
-            value => Assert.Equal(GetEffect($"{alias.Value}", value), GetEffect(alias.Key, value))));
+            value => Assert.Equal(GetEffect($"{alias.Value}", value), GetEffect(alias.Key, value))),
+            throwIfEmpty: true);
         Assert.Equal(
             "auto=enhance auto=redeye auto=true fill=gen fill=generative fill=gradient fit=clamp fm=jp2 fm=jxr "
             + "trim=colorunlessalpha", string.Join(' ', unsupported));

@@ -29,7 +29,8 @@ public sealed class SampleSiteTests
 
         Assert.Empty(modes.Errors.Concat(umbraco.Errors));
         Assert.Equal(["200x200", "200x200", "300x200", "200x200", "300x200"], modes.Shown.Concat(umbraco.Shown));
-        Assert.All(modes.Images, image => Assert.Equal(MagickFormat.WebP, new MagickImageInfo(image).Format));
+        Assert.All(modes.Images, image => Assert.Equal(MagickFormat.WebP, new MagickImageInfo(image).Format),
+            throwIfEmpty: true);
 
         await running.DisposeAsync();
         using var client = new HttpClient { BaseAddress = new(address) };

@@ -48,7 +48,8 @@ public sealed class ResponseCountPersistenceTests
 
         await service.KillAndRestartAsync();
 
-        Assert.All(await WindowsAsync(service), window => Assert.Equal(0, window.GetProperty("good").GetInt64()));
+        Assert.All(await WindowsAsync(service), window => Assert.Equal(0, window.GetProperty("good").GetInt64()),
+            throwIfEmpty: true);
         Assert.Contains("answers.edge is corrupt", service.Process.Errors, StringComparison.Ordinal);
     }
 

@@ -119,7 +119,7 @@ public sealed class CloudflareDialectTests
 
     [Fact]
     public void Parse_WithFuzzSeeds_KeepsTheInvariants() =>
-        Assert.All(Corpus.FuzzSeeds("cloudflare"), seed => Check(Encoding.UTF8.GetString(seed)));
+        Assert.All(Corpus.FuzzSeeds("cloudflare"), seed => Check(Encoding.UTF8.GetString(seed)), throwIfEmpty: true);
 
     private static void Check(string target) => DialectInvariants.Check(Dialect, target);
 }

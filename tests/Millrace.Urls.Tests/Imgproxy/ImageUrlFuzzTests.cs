@@ -38,7 +38,7 @@ public sealed class ImageUrlFuzzTests
 
     [Fact]
     public void Read_WithFuzzSeeds_NeverThrows() =>
-        Assert.All(Corpus.FuzzSeeds("pictureurl"), seed => Check(Encoding.UTF8.GetString(seed)));
+        Assert.All(Corpus.FuzzSeeds("pictureurl"), seed => Check(Encoding.UTF8.GetString(seed)), throwIfEmpty: true);
 
     [Fact]
     public void Read_WithAnyTransformAsPreset_ReturnsThatTransform() => TransformGen.Query.Sample(query =>

@@ -53,7 +53,7 @@ public sealed class UrlInspectionTests
             where !part.Rejected
             select part.Meaning;
 
-        Assert.All(parts, meaning => Assert.DoesNotMatch("[A-Z_]{5}|Default", meaning));
+        Assert.All(parts, meaning => Assert.DoesNotMatch("[A-Z_]{5}|Default", meaning), throwIfEmpty: true);
     }
 
     [Theory]

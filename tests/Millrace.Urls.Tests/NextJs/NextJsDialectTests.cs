@@ -91,7 +91,7 @@ public sealed class NextJsDialectTests
         var text = Gen.OneOf(Fragments).Array[0, 5].Select(parts => string.Concat(parts));
         Gen.Select(text, text, (url, rest) => $"/_next/image?w=64&q=75&url=/{url}{rest}")
             .Sample(Check, iter: 10_000, seed: "0N0XIzNsQ0O2", threads: 1);
-        Assert.All(Corpus.FuzzSeeds("nextjs"), seed => Check(Encoding.UTF8.GetString(seed)));
+        Assert.All(Corpus.FuzzSeeds("nextjs"), seed => Check(Encoding.UTF8.GetString(seed)), throwIfEmpty: true);
     }
 
     private static void Check(string target)

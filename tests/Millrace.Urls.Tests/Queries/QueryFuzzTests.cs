@@ -36,7 +36,8 @@ public sealed class QueryFuzzTests
     [InlineData("imgix")]
     public void Parse_WithFuzzSeedsAndArbitraryText_KeepsTheInvariants(string dialect)
     {
-        Assert.All(Corpus.FuzzSeeds(dialect), seed => Check(dialect, Encoding.UTF8.GetString(seed)));
+        Assert.All(Corpus.FuzzSeeds(dialect), seed => Check(dialect, Encoding.UTF8.GetString(seed)),
+            throwIfEmpty: true);
         Gen.OneOf(Gen.String, Gen.String["/?&=%3A.ws64"]).Select(text => "/" + text)
             .Sample(target => Check(dialect, target), iter: 1_000, seed: DialectTesting.Seed, threads: 1);
     }

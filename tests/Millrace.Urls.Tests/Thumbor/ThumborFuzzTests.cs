@@ -39,7 +39,7 @@ public sealed class ThumborFuzzTests
 
     [Fact]
     public void Parse_WithFuzzSeeds_KeepsTheInvariants() =>
-        Assert.All(Corpus.FuzzSeeds("thumbor"), seed => Check(Encoding.UTF8.GetString(seed)));
+        Assert.All(Corpus.FuzzSeeds("thumbor"), seed => Check(Encoding.UTF8.GetString(seed)), throwIfEmpty: true);
 
     private static void Check(string target) => DialectInvariants.Check(Dialect, target);
 

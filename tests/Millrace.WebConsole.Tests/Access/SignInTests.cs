@@ -22,7 +22,8 @@ public sealed partial class SignInTests(ConsoleFixture console)
         await Expect(page).ToHaveURLAsync(tab.Url + "keys");
         var cookies = await page.Context.CookiesAsync();
         Assert.All(cookies, cookie => Assert.True(
-            cookie is { HttpOnly: true, Path: "/console", SameSite: not SameSiteAttribute.None }, cookie.Name));
+            cookie is { HttpOnly: true, Path: "/console", SameSite: not SameSiteAttribute.None }, cookie.Name),
+            throwIfEmpty: true);
 
         await page.GetByRole(AriaRole.Link, new() { Name = "Skip to content" }).PressAsync("Enter");
         await Expect(page.GetByRole(AriaRole.Main)).ToBeFocusedAsync();

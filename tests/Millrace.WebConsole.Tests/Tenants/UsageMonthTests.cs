@@ -34,7 +34,7 @@ public sealed class UsageMonthTests
             Storage = new("unavailable", "store timeout", null, null, []),
         };
 
-        Assert.All(month.GetStats(), stat => Assert.Equal(UsageMonth.Unknown, stat.Value));
+        Assert.All(month.GetStats(), stat => Assert.Equal(UsageMonth.Unknown, stat.Value), throwIfEmpty: true);
         Assert.Collection(
             month.GetWarnings(), text => Assert.Contains("asia", text), text => Assert.Contains("store timeout", text));
     }

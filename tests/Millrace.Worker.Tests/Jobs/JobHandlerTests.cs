@@ -189,7 +189,7 @@ public sealed class JobHandlerTests
         var outcome = await worker.EndAsync(record);
 
         Assert.All(outcome.Transforms, transform =>
-            Assert.Equal(ConversionFailure.NotWorkedOn, transform.Failure?.Failure));
+            Assert.Equal(ConversionFailure.NotWorkedOn, transform.Failure?.Failure), throwIfEmpty: true);
         Assert.Equal(5, outcome.Attempts);
         Assert.NotNull(await worker.Objects.GetDeadJobAsync(JobKeys.DeadJob(record.Id), Cancel));
         Assert.Single(worker.Queue.Enqueued);
@@ -227,7 +227,7 @@ public sealed class JobHandlerTests
         worker.Store.Heal();
 
         var outcome = await worker.EndAsync(record);
-        Assert.All(outcome.Transforms, transform => Assert.NotNull(transform.Result));
+        Assert.All(outcome.Transforms, transform => Assert.NotNull(transform.Result), throwIfEmpty: true);
         Assert.Equal(5, outcome.Attempts);
     }
 
@@ -244,7 +244,7 @@ public sealed class JobHandlerTests
         var outcome = await worker.EndAsync(record);
 
         Assert.All(outcome.Transforms, transform =>
-            Assert.Equal(ConversionFailure.SourceGone, transform.Failure?.Failure));
+            Assert.Equal(ConversionFailure.SourceGone, transform.Failure?.Failure), throwIfEmpty: true);
     }
 
     [Fact]
@@ -353,7 +353,7 @@ public sealed class JobHandlerTests
     {
         var outcome = await worker.OutcomeAsync(record);
         Assert.True(outcome is not null, $"The job has no outcome after a failure at step {step}.");
-        Assert.All(outcome.Transforms, transform => Assert.NotNull(transform.Result));
+        Assert.All(outcome.Transforms, transform => Assert.NotNull(transform.Result), throwIfEmpty: true);
         Assert.All(outcome.Transforms, transform =>
             Assert.Equal(transform.Result!.Bytes, worker.Store.Bytes(transform.Result.Key)!.Length));
         Assert.Contains(worker.Queue.Enqueued, ticket => ticket.Lane == Lane.Webhook && ticket.Id == record.Id);

@@ -198,7 +198,8 @@ public sealed partial class PoisonTests
 
         Assert.Equal(ConversionFailure.KernelCrashed, outcome.Failure);
         Assert.All(worker.Ledger.Strikes, strike => Assert.Equal(
-            Fingerprint.ForRequest(marked.ContentHash, worker.Pool.Build, transform), strike.Fingerprint));
+            Fingerprint.ForRequest(marked.ContentHash, worker.Pool.Build, transform), strike.Fingerprint),
+            throwIfEmpty: true);
         Assert.Equal(
             PoisonVerdict.Clear,
             worker.Ledger.GetVerdict(

@@ -19,11 +19,14 @@ public sealed class OnDemandKernelTests
     [Fact]
     public async Task SequentialImages_UseOneKernelAndSpare_WhileFullCapacityIsAnnounced()
     {
-        await using var worker = await RunningWorker.StartAsync(OnDemand);
-
-        for (var image = 0; image < 5; image++) Assert.Null((await worker.ConvertAsync(worker.Ticket(Good))).Failure);
-
+        // No kernel is retired, so any growth of the pool remains visible.
+        await using var worker = await RunningWorker.StartAsync(OnDemand with { IdlePeriod = TimeSpan.MaxValue });
         await Wait.UntilAsync(() => worker.Pool.ProcessIds.Count == IdleKernels);
+        var started = worker.Pool.ProcessIds.ToHashSet();
+
+        for (var image = 0; image < 20; image++) Assert.Null((await worker.ConvertAsync(worker.Ticket(Good))).Failure);
+
+        Assert.Equal(started, worker.Pool.ProcessIds.ToHashSet());
         Assert.Equal((4, 5), (worker.Pool.Concurrency, worker.Queue.Credit?.Tickets));
     }
 

@@ -176,6 +176,7 @@ public sealed class UrlSourceTests
         using var again = await SubmitAsync(server, origin, "/a.png", ("Idempotency-Key", "\"one\""));
         using var other = await SubmitAsync(server, origin, "/b.png", ("Idempotency-Key", "\"one\""));
 
+        Assert.NotNull(first.Headers.Location);
         Assert.Equal(first.Headers.Location, again.Headers.Location);
         await other.ProblemAsync(422, "idempotency-mismatch");
     }

@@ -50,7 +50,8 @@ public sealed class DescriptionTests
 
         var document = await DocumentAsync(server);
 
-        Assert.All(Arrays(document), array => Assert.True(array.TryGetProperty("items", out _), array.ToString()));
+        Assert.All(Arrays(document), array => Assert.True(array.TryGetProperty("items", out _), array.ToString()),
+            throwIfEmpty: true);
         Assert.Equal("[{}]", document.GetProperty("security").ToString().Replace(" ", "").ReplaceLineEndings(""));
         Assert.All(document.GetProperty("servers").EnumerateArray(),
             one => Assert.DoesNotMatch("/$", one.GetProperty("url").GetString()!));

@@ -123,7 +123,8 @@ public sealed class ResponseCountingTests
             .GetProperty("application/json").GetProperty("schema").GetProperty("properties");
         Assert.All(
             JsonDocument.Parse(answer).RootElement.EnumerateObject(),
-            member => Assert.True(described.TryGetProperty(member.Name, out _), member.Name));
+            member => Assert.True(described.TryGetProperty(member.Name, out _), member.Name),
+            throwIfEmpty: true);
     }
 
     /// <summary>

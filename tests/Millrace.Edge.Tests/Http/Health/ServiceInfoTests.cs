@@ -21,7 +21,7 @@ public sealed class ServiceInfoTests
             Assert.False(window.TryGetProperty("availability", out _));
             Assert.False(window.TryGetProperty("clientAvailability", out _));
             Assert.False(window.TryGetProperty("budgetLeft", out _));
-        });
+        }, throwIfEmpty: true);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class ServiceInfoTests
 
         var windows = ReadWindows(answers, ServiceDefinition.Worker);
 
-        Assert.All(windows, window => Assert.False(window.TryGetProperty("budgetLeft", out _)));
+        Assert.All(windows, window => Assert.False(window.TryGetProperty("budgetLeft", out _)), throwIfEmpty: true);
         Assert.All(windows, window => Assert.Equal(1.0, window.GetProperty("availability").GetDouble()));
     }
 
@@ -100,7 +100,8 @@ public sealed class ServiceInfoTests
 
         Assert.All(
             ReadWindows(answers, ServiceDefinition.Edge),
-            window => Assert.Equal(2, window.GetProperty("good").GetInt64()));
+            window => Assert.Equal(2, window.GetProperty("good").GetInt64()),
+            throwIfEmpty: true);
     }
 
     private sealed class SettableClock : TimeProvider

@@ -18,6 +18,7 @@ public sealed class StoreIdentityTests
         await running.ReadAsync(store, Id(2), Cancel);
         await started.ReadAsync(store, Id(3), Cancel);
 
+        Assert.NotEqual(StoreIdentity.Unread, running.Text);
         Assert.Equal(running.Text, started.Text);
     }
 
