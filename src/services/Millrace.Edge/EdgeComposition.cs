@@ -18,6 +18,7 @@ using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Api.Originals;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Conversion;
@@ -67,7 +68,7 @@ public static class EdgeComposition
         services.AddSingleton<ReadinessProbe>();
         services.AddSingleton<EdgeReadiness>();
         services.AddSingleton<EdgeStatus>();
-        services.AddSingleton<BodyReader>();
+        services.AddSingleton<BodyReader>().AddSingleton<JsonBody>();
         services.AddSingleton<RequestMetering>();
         services.AddSingleton<ConvertErrorHandler>();
         services.AddSingleton<OutputFormatCheck>();
@@ -109,8 +110,7 @@ public static class EdgeComposition
         IdentityComposition.Use(app);
         var rates = app.Services.GetRequiredService<RateGate>();
         app.Use(next => context => rates.HandleAsync(context, next));
-        app.Use(next => context => KnownQuery.HandleAsync(context, next));
-        Map(app.MapGroup("").AcceptsQuery(), app.Services);
+        Map(app.MapStrictGroup(ProblemKinds.BadParameter), app.Services);
         return app;
     }
 
@@ -125,7 +125,6 @@ public static class EdgeComposition
         ImageUrlComposition.Use(app);
     }
 
-    // An endpoint accepts no query parameters unless it declares them.
     private static void Map(RouteGroupBuilder routes, IServiceProvider services)
     {
         var (convert, handler) = JobsComposition.CreateConvertRoute(services);
@@ -182,7 +181,6 @@ public static class EdgeComposition
     {
         document.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         document.AddDocumentTransformer<ApiDescription>();
-        document.AddDocumentTransformer<OperationDescription>();
         document.AddDocumentTransformer<ImageUrlDescription>();
     });
 }

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -113,8 +112,7 @@ public static class ManagementHttp
     public static IServiceCollection AddAccountDescription(this IServiceCollection services) =>
         services.Configure<OpenApiOptions>("v1", options => options.AddDocumentTransformer((document, context, _) =>
         {
-            var endpoints = context.ApplicationServices.GetRequiredService<EndpointDataSource>().Endpoints;
-            ManagementOpenApiBuilder.AddTo(document, endpoints.OfType<RouteEndpoint>());
+            DescriptionRoutes.AddOperations(document, context.ApplicationServices);
             return Task.CompletedTask;
         }));
 
@@ -135,7 +133,7 @@ public static class ManagementHttp
         var readiness = services.GetRequiredService<ManagementReadiness>();
         routes.MapExternal(AccessPolicy.Everybody, host => host.MapApiHealth(readiness.HandleAsync));
         routes.Map(
-            [HttpMethods.Get], ServiceDefinition.Path, AccessPolicy.Everybody, QueryNames.None,
+            HttpMethods.Get, ServiceDefinition.Path, AccessPolicy.Everybody,
             ServiceEndpoint.CreateHandler(services, ServiceDefinition.Management));
     }
 

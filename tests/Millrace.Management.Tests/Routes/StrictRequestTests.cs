@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Management.Callers;
-using Millrace.Management.Routes;
+using Millrace.Web.Operations;
 
 namespace Millrace.Management.Tests.Routes;
 
@@ -18,7 +18,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     [Fact]
     public void Endpoints_OnlyDocsFeedAndHealthIgnoreUnknownParameters()
     {
-        var lenient = Endpoints().Where(each => !each.Metadata.GetRequiredMetadata<QueryNames>().IsStrict)
+        var lenient = Endpoints().Where(each => !IsStrict(each))
             .Select(each => "/" + each.RoutePattern.RawText!.Trim('/').Split('/')[0]).Distinct().Order();
 
         Assert.Equal(["/docs", "/feed", "/health"], lenient);
@@ -29,7 +29,7 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
     {
         var (_, key, _) = await _server.CreateTenantAsync("a");
 
-        foreach (var endpoint in Endpoints().Where(each => each.Metadata.GetRequiredMetadata<QueryNames>().IsStrict))
+        foreach (var endpoint in Endpoints().Where(IsStrict))
         {
             var token = endpoint.Metadata.GetRequiredMetadata<AccessPolicy>().Of == CallerKind.Tenant
                 ? key
@@ -149,6 +149,9 @@ public sealed partial class StrictRequestTests : IAsyncLifetime
 
     private IEnumerable<RouteEndpoint> Endpoints() =>
         _server.App.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
+
+    private static bool IsStrict(RouteEndpoint endpoint) =>
+        endpoint.Metadata.GetRequiredMetadata<KnownQuery>().Names is not null;
 
     private static IReadOnlyList<string> Verbs(RouteEndpoint endpoint) =>
         endpoint.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? [];

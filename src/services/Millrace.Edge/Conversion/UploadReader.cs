@@ -109,7 +109,7 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : ID
     private static long GetLength(HashedBuffer? buffer) => buffer?.Bytes.Length ?? 0;
 
     private static string DescribeUnknownField(string name) =>
-        $"Unknown form field '{UnknownName.Truncate(name)}'. Only '{FileField}' and '{WatermarkField}' are allowed; "
+        $"Unknown form field '{FieldProblems.Truncate(name)}'. Only '{FileField}' and '{WatermarkField}' are allowed; "
         + $"transform parameters belong in the query string.{NearestName.Hint(name, [FileField, WatermarkField])}";
 
     private static Problem CreateProblem(string found) =>

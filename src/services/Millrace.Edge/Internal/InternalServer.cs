@@ -11,6 +11,7 @@ using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Status;
 using Millrace.Web.Listening;
@@ -74,9 +75,9 @@ internal sealed partial class InternalServer(
             KeepAliveTimeout = SessionStream.KeepAliveTimeout,
         });
         app.UseRouting();
-        app.Use(next => context => KnownQuery.HandleAsync(context, next));
-        MapForWorkers(app.MapGroup("").IgnoresUnknownQuery(), app.Lifetime.ApplicationStopping);
-        MapForOperators(app.MapGroup("").AcceptsQuery());
+        // Workers may run a newer release, so their unknown query parameters are ignored.
+        MapForWorkers(app.MapGroup(""), app.Lifetime.ApplicationStopping);
+        MapForOperators(app.MapStrictGroup(ProblemKinds.BadParameter));
         return app;
     }
 

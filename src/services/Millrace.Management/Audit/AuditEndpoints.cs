@@ -4,6 +4,7 @@ using Millrace.Management.Callers;
 using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Audit;
 
@@ -16,13 +17,14 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
         new OperationMap(routes, "/admin/v1/audit", AuditJson.Default).Get(
             "", AccessPolicy.Operator(OperatorRole.Viewer), new("listAudit", "List audit log entries, newest first")
             {
-                ResponseType = AuditJson.Default.PageAuditForm,
-                IsList = true,
-                Query = new Dictionary<string, string>
-                {
-                    ["subject"] = "Filters by resource, for example tenant/ID, key/ID or plan/NAME.",
-                    ["tenant"] = "Filters by tenant ID or name. Includes changes to the tenant's keys and settings.",
-                },
+                Responses = [Response.Success(AuditJson.Default.PageAuditForm)],
+                Parameters =
+                [
+                    .. Pages.Parameters(),
+                    Schemas.Query("subject", "Filters by resource, for example tenant/ID, key/ID or plan/NAME."),
+                    Schemas.Query(
+                        "tenant", "Filters by tenant ID or name. Includes changes to the tenant's keys and settings."),
+                ],
                 Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.NameAmbiguous],
             }, ListAsync);
 

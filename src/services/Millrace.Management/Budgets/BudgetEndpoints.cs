@@ -24,7 +24,7 @@ internal sealed class BudgetEndpoints(ExtrasRepository extras, ReportAccess acce
         Operation Define(string verb, string summary, params ProblemKind[] problems) =>
             new(at.GetOperationId(verb, "Budget"), summary)
             {
-                ResponseType = BudgetJson.Default.BudgetsForm,
+                Responses = [Response.Success(BudgetJson.Default.BudgetsForm)],
                 Problems = [ProblemKinds.ResourceNotFound, .. problems],
             };
     }

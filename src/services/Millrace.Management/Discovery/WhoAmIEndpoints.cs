@@ -15,14 +15,14 @@ internal sealed class WhoAmIEndpoints(
     public void MapOperatorEndpoint(RouteTable routes) => new OperationMap(routes, "/admin/v1", WhoAmIJson.Default).Get(
         "/whoami", AccessPolicy.Operator(OperatorRole.Viewer), new("getOperatorIdentity", "Identify the operator")
         {
-            ResponseType = WhoAmIJson.Default.OperatorIdentity,
+            Responses = [Response.Success(WhoAmIJson.Default.OperatorIdentity)],
         }, GetOperatorAsync);
 
     public void MapAccountEndpoint(RouteTable routes) =>
         new OperationMap(routes, TenantRoute.Account.Prefix, WhoAmIJson.Default).Get(
             "/whoami", AccessPolicy.AnyKey, new("getOwnIdentity", "Identify the API key and its tenant")
             {
-                ResponseType = WhoAmIJson.Default.KeyIdentity,
+                Responses = [Response.Success(WhoAmIJson.Default.KeyIdentity)],
             }, GetKeyAsync);
 
     private async Task<ApiResponse> GetOperatorAsync(ApiRequest call)

@@ -27,15 +27,13 @@ internal sealed class FeedEndpoints(
         Map(routes, IdentityProtocol.DigestPath, GetDigestAsync);
         Map(routes, PurgeProtocol.Path, GetPurgesAsync);
         Map(routes, OriginalsProtocol.ErasedPath, IsErasedAsync);
-        routes.Map(
-            [HttpMethods.Post], OriginalsProtocol.PurgePath, AccessPolicy.Cluster, QueryNames.Any,
-            WrapHandler(PurgeOriginalsAsync));
-        routes.Map(
-            [HttpMethods.Post], StatusProtocol.Path, AccessPolicy.Cluster, QueryNames.Any, WrapHandler(ReportAsync));
+        Map(routes, OriginalsProtocol.PurgePath, PurgeOriginalsAsync, "POST");
+        Map(routes, StatusProtocol.Path, ReportAsync, "POST");
     }
 
-    private static void Map(RouteTable routes, string path, Func<HttpContext, IdentityReader, Task> tell) =>
-        routes.Map([HttpMethods.Get], path, AccessPolicy.Cluster, QueryNames.Any, WrapHandler(tell));
+    private static void Map(
+        RouteTable routes, string path, Func<HttpContext, IdentityReader, Task> respond, string verb = "GET") =>
+        routes.Map(verb, path, AccessPolicy.Cluster, WrapHandler(respond)).IgnoresUnknownQuery();
 
     private async Task GetSnapshotAsync(HttpContext context, IdentityReader reader)
     {
@@ -80,14 +78,14 @@ internal sealed class FeedEndpoints(
 
     private async Task ReportAsync(HttpContext context, IdentityReader reader)
     {
-        var (report, problem) = await JsonBody.ReadAsync(context, StatusProtocol.ReportType);
-        if (problem is not null || !report!.IsValid())
+        var report = await JsonBody.ReadAsync(context, StatusProtocol.ReportType);
+        if (!report.IsSuccess || !report.Value.IsValid())
         {
-            await ProblemWriter.WriteAsync(
-                context, problem ?? Problem.Create(ProblemKinds.BadRequest, "A value in the report is out of range."));
+            const string reason = "A value in the report is out of range.";
+            await ProblemWriter.WriteAsync(context, report.Error ?? Problem.Create(ProblemKinds.BadRequest, reason));
             return;
         }
-        var releases = await status.ReportAsync(reader, report, context.RequestAborted);
+        var releases = await status.ReportAsync(reader, report.Value, context.RequestAborted);
         await WriteAsync(context, StatusProtocol.WriteReleases(releases));
     }
 
@@ -102,18 +100,18 @@ internal sealed class FeedEndpoints(
     // A feed credential can purge only single versions of originals.
     private async Task PurgeOriginalsAsync(HttpContext context, IdentityReader reader)
     {
-        var (further, problem) = context.Request.ContentLength > 0
+        var further = context.Request.ContentLength > 0
             ? await JsonBody.ReadAsync(context, OriginalsProtocol.PurgesType)
-            : ([], null);
-        if (problem is not null)
+            : Array.Empty<OriginalPurge>();
+        if (!further.IsSuccess)
         {
-            await ProblemWriter.WriteAsync(context, problem);
+            await ProblemWriter.WriteAsync(context, further.Error);
             return;
         }
         OriginalPurge[] all =
         [
             new(Text(OriginalsProtocol.Tenant), Text(OriginalsProtocol.Source), Text(OriginalsProtocol.Tag)),
-            .. further!.Take(OriginalsProtocol.PurgesMax - 1),
+            .. further.Value.Take(OriginalsProtocol.PurgesMax - 1),
         ];
         if (!all.All(IsValid))
         {

@@ -20,7 +20,7 @@ internal sealed class UrlEndpoints(
         {
             Description = "Builds a URL from a source and options, or takes an existing URL, and signs it with the "
                 + "tenant's newest signing pair. A URL with an invalid option or a disallowed source is rejected.",
-            ResponseType = InspectionJson.Default.SignedUrl,
+            Responses = [Response.Success(InspectionJson.Default.SignedUrl)],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.SigningPairMissing],
         }, (call, body) => RespondAsync(call, own => ToResponse(own.Sign(body))));
         map.Post<ExplainUrlRequest>(
@@ -28,7 +28,7 @@ internal sealed class UrlEndpoints(
             {
                 Description = "Checks each part of a URL with the tenant's signing pairs, presets, sources, host names "
                     + "and dialects. The response has status 200 even if the URL is invalid.",
-                ResponseType = InspectionJson.Default.ExplainedUrl,
+                Responses = [Response.Success(InspectionJson.Default.ExplainedUrl)],
                 Problems = [ProblemKinds.ResourceNotFound],
             }, (call, body) => RespondAsync(
                 call, own => ApiResponse.Json(own.Explain(body.Url, time), InspectionJson.Default.ExplainedUrl)));

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Keys;
 
@@ -17,13 +18,12 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
         var map = new OperationMap(routes, at.Prefix + "/keys", KeyJson.Default);
         map.Get("", at.Read, new(at.GetOperationId("list", "Keys"), "List API keys, including revoked keys")
         {
-            ResponseType = KeyJson.Default.PageKeyForm,
-            IsList = true,
+            Responses = [Response.Success(KeyJson.Default.PageKeyForm)],
+            Parameters = Pages.Parameters(),
         }, ListAsync);
         map.Post<KeyBody>("", at.Write, new(at.GetOperationId("create", "Key"), "Create an API key")
         {
-            ResponseType = KeyJson.Default.NewKeyForm,
-            Status = StatusCodes.Status201Created,
+            Responses = [Response.Success(KeyJson.Default.NewKeyForm, StatusCodes.Status201Created)],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.ScopeEscalation, ProblemKinds.InvalidState,
                 ProblemKinds.LimitReached],
         }, (call, body) => CreateAsync(call, body, at));
@@ -31,20 +31,19 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
         {
             Description = "Creates a replacement key. The old key remains valid for the overlap period, so that the "
                 + "new key can be deployed without downtime.",
-            ResponseType = KeyJson.Default.NewKeyForm,
-            Status = StatusCodes.Status201Created,
-            Query = new Dictionary<string, string>
-            {
-                ["overlapSeconds"] =
-                    $"Seconds for which the old key remains valid. Range: 0 to {OverlapSecondsMax}. Default: 1 day.",
-            },
+            Responses = [Response.Success(KeyJson.Default.NewKeyForm, StatusCodes.Status201Created)],
+            Parameters =
+            [
+                Schemas.Query("overlapSeconds",
+                    $"Seconds for which the old key remains valid. Range: 0 to {OverlapSecondsMax}. Default: 1 day."),
+            ],
             Problems = [ProblemKinds.BadField, ProblemKinds.ResourceNotFound, ProblemKinds.ScopeEscalation,
                 ProblemKinds.InvalidState, ProblemKinds.LimitReached],
         }, call => RotateAsync(call, at));
         map.Delete("/{key}", at.Write, new(at.GetOperationId("revoke", "Key"), "Revoke an API key")
         {
             Description = "Permanently disables the key on all edges within seconds. This operation is idempotent.",
-            Status = StatusCodes.Status204NoContent,
+            Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound],
         }, RevokeAsync);
     }

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using Millrace.Management.Callers;
+using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Web.OpenApi;
 
@@ -28,16 +29,46 @@ internal static class DescriptionRoutes
 
     /// <summary>Maps only the OpenAPI document.</summary>
     public static void MapDocument(RouteTable routes, string path) =>
-        routes.Map([HttpMethods.Get], path, AccessPolicy.Everybody, QueryNames.None, WriteAsync);
+        routes.Map(HttpMethods.Get, path, AccessPolicy.Everybody, WriteAsync);
 
-    // The document describes all operations that are mapped on this host.
+    /// <summary>
+    /// Adds the management operations of a host to a document that has their security schemes. Schemas have the names
+    /// of their .NET types, so renaming a request or response type changes the published API.
+    /// </summary>
+    public static void AddOperations(OpenApiDocument document, IServiceProvider services)
+    {
+        var endpoints = services.GetRequiredService<EndpointDataSource>().Endpoints;
+        document.AddProblemSchema(ProblemKinds.All);
+        document.AddOperations(endpoints.Where(endpoint => endpoint.Metadata.GetMetadata<AccessPolicy>() is not null));
+    }
+
+    private static OpenApiDocument CreateDocument(HttpContext context)
+    {
+        var root = context.Request.PathBase;
+        var document = new OpenApiDocument
+        {
+            Info = new()
+            {
+                Title = "Millrace management",
+                Version = "v1",
+                Description = "Manages tenants, API keys, plans and regions. To fetch the next page of a list, pass "
+                    + "the previous page's `next` value as the `after` parameter. Updates require the resource's ETag "
+                    + "in the If-Match header. All errors use application/problem+json.",
+            },
+            Servers = [new() { Url = root.HasValue ? root.Value : "/" }],
+        };
+        document.AddBearerScheme(
+            OperationDefaults.OperatorScheme, "An operator token, or a JWT from the configured OIDC issuer.");
+        document.AddBearerScheme(OperationDefaults.KeyScheme, "A tenant's API key.");
+        AddOperations(document, context.RequestServices);
+        return document;
+    }
+
     private static Task WriteAsync(HttpContext context)
     {
-        var endpoints = context.RequestServices.GetRequiredService<EndpointDataSource>().Endpoints;
         context.Response.ContentType = "application/json";
-        var document = ManagementOpenApiBuilder.Build(endpoints.OfType<RouteEndpoint>(), context.Request.PathBase);
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        document.SerializeAsV31(new OpenApiJsonWriter(text));
+        CreateDocument(context).SerializeAsV31(new OpenApiJsonWriter(text));
         var json = JsonNode.Parse(text.ToString())!;
         // The OpenAPI library always writes version 3.1.1. Keep the previously published value, 3.1.0, which has the
         // same features.

@@ -23,21 +23,19 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         var map = new OperationMap(routes, Prefix, OperatorJson.Default);
         map.Get("", Viewer, new("listOperators", "List operator tokens")
         {
-            ResponseType = OperatorJson.Default.PageOperatorForm,
-            IsList = true,
-            LimitDefault = ApiRequest.LimitMax,
+            Responses = [Response.Success(OperatorJson.Default.PageOperatorForm)],
+            Parameters = Pages.Parameters(ApiRequest.LimitMax),
         }, ListAsync);
         map.Post<OperatorBody>("", Owner, new("createOperator", "Create an operator token")
         {
-            ResponseType = OperatorJson.Default.NewOperatorForm,
-            Status = StatusCodes.Status201Created,
+            Responses = [Response.Success(OperatorJson.Default.NewOperatorForm, StatusCodes.Status201Created)],
             Problems = [ProblemKinds.InvalidState, ProblemKinds.LimitReached],
         }, CreateAsync);
         map.Delete("/{name}", Owner, new("deleteOperator", "Delete an operator token")
         {
             Description = "Takes effect immediately. This operation is idempotent. If you delete the last owner "
                 + "token, run `millrace manage --reset-token` to create a new one.",
-            Status = StatusCodes.Status204NoContent,
+            Responses = [Response.NoContent],
         }, DeleteAsync);
     }
 

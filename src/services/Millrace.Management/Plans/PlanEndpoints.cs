@@ -16,25 +16,25 @@ internal sealed class PlanEndpoints(PlanRepository plans)
         var map = new OperationMap(routes, "/admin/v1/plans", PlanJson.Default);
         map.Get("", Viewer, new("listPlans", "List plans")
         {
-            ResponseType = PlanJson.Default.PagePlanForm,
-            IsList = true,
+            Responses = [Response.Success(PlanJson.Default.PagePlanForm)],
+            Parameters = Pages.Parameters(),
         }, ListAsync);
         map.Get("/{plan}", Viewer, new("getPlan", "Get a plan")
         {
-            ResponseType = PlanJson.Default.PlanForm,
+            Responses = [Response.Success(PlanJson.Default.PlanForm)],
             Problems = [ProblemKinds.ResourceNotFound],
         }, GetAsync);
         map.Put<TermsForm>("/{plan}", Owner, new("putPlan", "Create or update a plan")
         {
             Description = "An update creates a new version that takes effect immediately. Earlier versions are "
                 + "retained for billing. The If-Match header is required if the plan already exists.",
-            ResponseType = PlanJson.Default.PlanForm,
+            Responses = [Response.Success(PlanJson.Default.PlanForm)],
             Problems = [ProblemKinds.PreconditionFailed, ProblemKinds.MatchRequired, ProblemKinds.LimitReached],
         }, PutAsync);
         map.Get("/{plan}/versions", Viewer, new("listPlanVersions", "List the versions of a plan")
         {
-            ResponseType = PlanJson.Default.PagePlanForm,
-            IsList = true,
+            Responses = [Response.Success(PlanJson.Default.PagePlanForm)],
+            Parameters = Pages.Parameters(),
         }, ListVersionsAsync);
     }
 

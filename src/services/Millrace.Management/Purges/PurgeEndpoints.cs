@@ -14,8 +14,7 @@ internal sealed class PurgeEndpoints(PurgeRepository purges)
             {
                 Description = "Removes converted images from the caches of all regions. Running edges usually apply "
                     + "the purge within a second, and other edges when they reconnect. CDNs are not affected.",
-                ResponseType = PurgeJson.Default.PurgeForm,
-                Status = StatusCodes.Status202Accepted,
+                Responses = [Response.Success(PurgeJson.Default.PurgeForm, StatusCodes.Status202Accepted)],
                 Problems = at == TenantRoute.Account ? [ProblemKinds.TooManyPurges] : [ProblemKinds.ResourceNotFound],
             }, CreateAsync);
 

@@ -7,6 +7,7 @@ using Millrace.Management.Regions;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.RegionApi;
 
@@ -29,24 +30,23 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
         var map = new OperationMap(routes, Prefix, RegionJson.Default);
         map.Get("", Viewer, new("listRegions", "List regions, including removed regions")
         {
-            ResponseType = RegionJson.Default.PageRegionForm,
-            IsList = true,
+            Responses = [Response.Success(RegionJson.Default.PageRegionForm)],
+            Parameters = Pages.Parameters(),
         }, ListAsync);
         map.Post<RegionBody>("", Owner, new("createRegion", "Create a region and its feed credential")
         {
-            ResponseType = RegionJson.Default.RegionForm,
-            Status = StatusCodes.Status201Created,
+            Responses = [Response.Success(RegionJson.Default.RegionForm, StatusCodes.Status201Created)],
             Problems = [ProblemKinds.InvalidState, ProblemKinds.LimitReached],
         }, CreateAsync);
         map.Get("/{name}", Viewer, new("getRegion", "Get a region")
         {
-            ResponseType = RegionJson.Default.RegionForm,
+            Responses = [Response.Success(RegionJson.Default.RegionForm)],
             Problems = [ProblemKinds.ResourceNotFound],
         }, GetAsync);
         map.Put<RegionPut>("/{name}", Owner, new("putRegion", "Update a region's URL, usage store and usage ledger")
         {
-            ResponseType = RegionJson.Default.RegionForm,
-            RequiresIfMatch = true,
+            Responses = [Response.Success(RegionJson.Default.RegionForm)],
+            Parameters = [VersionTag.IfMatch],
             Problems = [ProblemKinds.ResourceNotFound],
         }, PutAsync);
         MapCredentialChanges(map);
@@ -56,19 +56,19 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
     {
         map.Post("/{name}:rotate", Owner, new("rotateRegionCredential", "Replace a region's feed credential")
         {
-            ResponseType = RegionJson.Default.RegionForm,
-            Query = new Dictionary<string, string>
-            {
-                [OverlapParameter] = "Seconds for which the old credential remains valid. "
-                    + $"Range: 0 to {OverlapSecondsMax}. Default: 1 day.",
-            },
+            Responses = [Response.Success(RegionJson.Default.RegionForm)],
+            Parameters =
+            [
+                Schemas.Query(OverlapParameter, "Seconds for which the old credential remains valid. "
+                    + $"Range: 0 to {OverlapSecondsMax}. Default: 1 day."),
+            ],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, RotateAsync);
         map.Delete("/{name}", Owner, new("removeRegion", "Remove a region")
         {
             Description = "Invalidates the region's feed credential. The record is retained for billing, so its name "
                 + "cannot be reused. Fails if a tenant may use no other region. This operation is idempotent.",
-            Status = StatusCodes.Status204NoContent,
+            Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, RemoveAsync);
     }

@@ -9,6 +9,7 @@ using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Reports;
 
@@ -33,7 +34,7 @@ internal sealed class ReportEndpoints(
         "", AccessPolicy.Operator(OperatorRole.Viewer), new("getBillingStatus", "Get the billing status")
         {
             Description = "Shows which usage is sealed, which months are billed, and what blocks the next month.",
-            ResponseType = ReportJson.Default.BillingStatus,
+            Responses = [Response.Success(ReportJson.Default.BillingStatus)],
             Problems = ReportAccess.Failures,
         }, call => ReportAccess.GuardAsync(call, GetStatusAsync));
 
@@ -45,29 +46,30 @@ internal sealed class ReportEndpoints(
         {
             Description = "Returns the usage by day, region and class, and the stored bytes. If a region cannot be "
                 + "read, `partial` is true and `total` is null.",
-            ResponseType = ReportJson.Default.UsageReport,
-            Query = new Dictionary<string, string>
-            {
-                ["from"] = "First day in UTC, as YYYY-MM-DD. Default: the first day of the last day's month.",
-                ["to"] = $"The day after the last day, at most {DaysMax} days after `from`. Default: tomorrow.",
-            },
+            Responses = [Response.Success(ReportJson.Default.UsageReport)],
+            Parameters =
+            [
+                Schemas.Query(
+                    "from", "First day in UTC, as YYYY-MM-DD. Default: the first day of the last day's month."),
+                Schemas.Query(
+                    "to", $"The day after the last day, at most {DaysMax} days after `from`. Default: tomorrow."),
+            ],
         });
         Get("/invoices", ListInvoicesAsync, new(at.GetOperationId("list", "Invoices"), "List issued invoices")
         {
             Description = "The newest invoice is first.",
-            ResponseType = ReportJson.Default.PageInvoiceSummary,
-            IsList = true,
+            Responses = [Response.Success(ReportJson.Default.PageInvoiceSummary)],
+            Parameters = Pages.Parameters(),
         });
         Get("/invoices/preview", PreviewAsync, new(at.GetOperationId("preview", "Invoice"), "Preview the next invoice")
         {
             Description = "Prices the current month as if the tenant sent no more requests and kept its originals.",
-            ResponseType = ReportJson.Default.InvoicePreview,
+            Responses = [Response.Success(ReportJson.Default.InvoicePreview)],
         });
         Get("/invoices/{number}", GetInvoiceAsync, new(at.GetOperationId("get", "Invoice"), "Get an issued invoice")
         {
-            ResponseType = ReportJson.Default.InvoiceDetails,
-            OtherMediaTypes = [.. FileTypes.Values],
-            Query = new Dictionary<string, string> { ["format"] = "json (the default), csv or html." },
+            Responses = [Response.Success(ReportJson.Default.InvoiceDetails, otherMediaTypes: FileTypes.Values)],
+            Parameters = [Schemas.Query("format", "json (the default), csv or html.")],
         });
 
         void Get(string path, Func<ApiRequest, TenantView, Task<ApiResponse>> handle, Operation operation) => map.Get(

@@ -4,6 +4,7 @@ using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Tenants;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Reports;
 
@@ -15,16 +16,18 @@ internal sealed class TenantListEndpoint(TenantRepository tenants, ReportAccess 
     public void Map(RouteTable routes) => new OperationMap(routes, TenantEndpoints.Prefix, TenantJson.Default).Get(
         "", AccessPolicy.Operator(OperatorRole.Viewer), new("listTenants", "List tenants")
         {
-            ResponseType = TenantJson.Default.PageTenantForm,
-            IsList = true,
-            Query = new Dictionary<string, string>
-            {
-                ["state"] = "Filters by state: active, suspended or deleted.",
-                ["search"] = "Filters by text that the name contains, in any case, or with which the ID starts.",
-                ["host"] = "Filters by host name.",
-                ["sort"] = "id (the default), name, usage or cost. The last two start with the highest value of the "
-                    + $"current month, and allow at most {TenantRanking.TenantsMax} matching tenants.",
-            },
+            Responses = [Response.Success(TenantJson.Default.PageTenantForm)],
+            Parameters =
+            [
+                .. Pages.Parameters(),
+                Schemas.Query("state", "Filters by state: active, suspended or deleted."),
+                Schemas.Query(
+                    "search", "Filters by text that the name contains, in any case, or with which the ID starts."),
+                Schemas.Query("host", "Filters by host name."),
+                Schemas.Query(
+                    "sort", "id (the default), name, usage or cost. The last two start with the highest value of "
+                    + $"the current month, and allow at most {TenantRanking.TenantsMax} matching tenants."),
+            ],
             Problems = ReportAccess.Failures,
         }, call => ReportAccess.GuardAsync(call, ListAsync));
 

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Microsoft.OpenApi;
 using Millrace.Management.Callers;
 using Millrace.Management.Responses;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Routes;
 
@@ -76,6 +78,10 @@ internal readonly record struct PageRequest(string? After, int Limit);
 /// <summary>Formats and parses ETags, which consist of a revision number in quotes.</summary>
 internal static class VersionTag
 {
+    /// <summary>The parameter of an operation that requires the resource's ETag.</summary>
+    public static OpenApiParameter IfMatch { get; } =
+        Schemas.Header("If-Match", "The resource's ETag, or * for any version.", isRequired: true);
+
     public static string Format(long version) => string.Create(CultureInfo.InvariantCulture, $"\"{version}\"");
 
     /// <summary>Returns the revision, or null if the ETag has a different format and therefore cannot match.</summary>

@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Management.Callers;
 using Millrace.Management.Responses;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Routes;
 
@@ -13,10 +13,10 @@ namespace Millrace.Management.Routes;
 /// <param name="json">The serializer context for request bodies. Must be configured to reject unknown fields.</param>
 internal sealed class OperationMap(RouteTable routes, string prefix, JsonSerializerContext json)
 {
-    /// <summary>Maps a GET operation.</summary>
+    /// <summary>Maps a GET operation. HTTP requires HEAD support wherever GET is supported.</summary>
     public void Get(
         string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
-        Map(HttpMethods.Get, path, access, operation, null, context => handle(new ApiRequest(context)));
+        Map("GET HEAD", path, access, operation, context => handle(new ApiRequest(context)));
 
     /// <summary>Maps a DELETE operation.</summary>
     public void Delete(
@@ -30,51 +30,49 @@ internal sealed class OperationMap(RouteTable routes, string prefix, JsonSeriali
 
     /// <summary>Maps a POST operation with a JSON request body.</summary>
     public void Post<TBody>(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle) =>
-        Map(HttpMethods.Post, path, access, operation, handle);
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle)
+        where TBody : notnull => MapWithBody(HttpMethods.Post, path, access, operation, handle);
 
     /// <summary>Maps a PUT operation with a JSON request body.</summary>
     public void Put<TBody>(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle) =>
-        Map(HttpMethods.Put, path, access, operation, handle);
+        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle)
+        where TBody : notnull => MapWithBody(HttpMethods.Put, path, access, operation, handle);
 
     private void MapBodiless(
         string verb, string path, AccessPolicy access, Operation operation,
         Func<ApiRequest, Task<ApiResponse>> handle) =>
-        Map(verb, path, access, operation, null, async context =>
-            await JsonBody.RequireEmptyAsync(context, operation.QueryNames) is { } problem
+        Map(verb, path, access, operation, async context =>
+            await JsonBody.RequireEmptyAsync(context, [.. operation.QueryNames]) is { } problem
                 ? problem
                 : await handle(new ApiRequest(context)));
 
-    private void Map<TBody>(
+    private void MapWithBody<TBody>(
         string verb, string path, AccessPolicy access, Operation operation,
         Func<ApiRequest, TBody, Task<ApiResponse>> handle)
+        where TBody : notnull
     {
         var type = (JsonTypeInfo<TBody>)json.GetTypeInfo(typeof(TBody))!;
         if (type.Options.UnmappedMemberHandling != JsonUnmappedMemberHandling.Disallow)
             throw new InvalidOperationException($"{json.GetType().Name} must be configured to reject unknown fields.");
-        Map(verb, path, access, operation, type, async context =>
+        operation = operation with { Body = document => Schemas.JsonRequest(document.AddSchema(type)) };
+        Map(verb, path, access, operation, async context =>
         {
             var call = new ApiRequest(context);
-            var (body, problem) = await JsonBody.ReadAsync(context, type);
-            return problem is not null ? problem : await handle(call, body!);
+            var body = await JsonBody.ReadAsync(context, type);
+            return body.IsSuccess ? await handle(call, body.Value) : body.Error;
         });
     }
 
     private void Map(
-        string verb, string path, AccessPolicy access, Operation operation, JsonTypeInfo? body,
+        string methods, string path, AccessPolicy access, Operation operation,
         Func<HttpContext, Task<ApiResponse>> handle)
     {
-        RequestDelegate serve = async context =>
+        var complete = OperationDefaults.Apply(operation, prefix + path, access);
+        routes.Map(methods, prefix + path, access, complete, async context =>
         {
             var response = await ResolveTenantAsync(context) is { } problem ? problem : await handle(context);
             await response.WriteAsync(context);
-        };
-        // HTTP requires HEAD support wherever GET is supported.
-        string[] verbs = verb == HttpMethods.Get ? [verb, HttpMethods.Head] : [verb];
-        routes.Map(verbs, prefix + path, access, QueryNames.Create(operation.QueryNames), serve)
-            .WithMetadata(new MappedOperation(verb, operation, body))
-            .WithDisplayName($"{verb} {prefix}{path}");
+        });
     }
 
     // Replaces a tenant name in the route with the tenant's ID, so that handlers see only IDs.

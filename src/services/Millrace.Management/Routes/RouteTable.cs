@@ -2,26 +2,26 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Millrace.Management.Callers;
+using Millrace.Management.Responses;
 
 namespace Millrace.Management.Routes;
 
 /// <summary>
-/// Maps management endpoints. Every endpoint must declare an access policy and its query parameters, and this class
-/// rejects undeclared parameters.
+/// Maps management endpoints. Every endpoint must declare an access policy, and rejects undeclared query parameters.
 /// </summary>
-internal sealed class RouteTable(IEndpointRouteBuilder routes)
+internal sealed class RouteTable(IEndpointRouteBuilder host)
 {
-    /// <summary>Maps an endpoint.</summary>
-    /// <param name="verbs">The HTTP methods. GET does not imply HEAD.</param>
-    /// <param name="path">The route pattern, starting with a slash.</param>
-    /// <param name="serve">The handler, which runs after authorization and query validation.</param>
-    public IEndpointConventionBuilder Map(
-        IReadOnlyList<string> verbs, string path, AccessPolicy access, QueryNames query, RequestDelegate serve) =>
-        routes.MapMethods(path, verbs, (RequestDelegate)(context => query.Check(context.Request.Query) is { } problem
-            ? ProblemWriter.WriteAsync(context, problem)
-            : serve(context))).WithMetadata(access, query);
+    private readonly RouteGroupBuilder _routes = host.MapStrictGroup(ProblemKinds.BadField);
+
+    /// <summary>Maps an endpoint that is not in the OpenAPI document.</summary>
+    public IEndpointConventionBuilder Map(string verb, string path, AccessPolicy access, RequestDelegate serve) =>
+        _routes.MapMethods(path, [verb], serve).WithMetadata(access);
+
+    /// <inheritdoc cref="OperationRoutes.Map"/>
+    public void Map(string methods, string path, AccessPolicy access, Operation operation, RequestDelegate serve) =>
+        _routes.Map(methods, path, operation, serve).WithMetadata(access);
 
     /// <summary>Maps endpoints from another library, without validating their query parameters.</summary>
     public void MapExternal(AccessPolicy access, Func<IEndpointRouteBuilder, IEndpointConventionBuilder> map) =>
-        map(routes).WithMetadata(access, QueryNames.Any);
+        map(_routes).WithMetadata(access).IgnoresUnknownQuery();
 }

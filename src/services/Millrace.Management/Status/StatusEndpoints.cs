@@ -19,23 +19,22 @@ internal sealed class StatusEndpoints(OverviewReader overviews, QuarantineReposi
         {
             Description = "Combines the reports that edges send every 10 seconds by default. An installation without "
                 + "region records has one item.",
-            ResponseType = OverviewJson.Default.PageRegionOverview,
-            IsList = true,
+            Responses = [Response.Success(OverviewJson.Default.PageRegionOverview)],
+            Parameters = Pages.Parameters(),
         }, ListOverviewsAsync);
         map.Get("/quarantine", viewer, new("listQuarantinedImages", "List quarantined images")
         {
             Description = "Returns the latest 100 images of each region, newest first. For a region that has stopped "
                 + "reporting, the images are those of its last report.",
-            ResponseType = OverviewJson.Default.PageQuarantinedImage,
-            IsList = true,
+            Responses = [Response.Success(OverviewJson.Default.PageQuarantinedImage)],
+            Parameters = Pages.Parameters(),
         }, ListQuarantinedAsync);
         map.Post("/quarantine/{id}:release", AccessPolicy.Operator(OperatorRole.Operator),
             new("releaseQuarantinedImage", "Release an image from quarantine")
             {
                 Description = "Takes effect in each region when one of its edges next reports. The image is "
                     + "quarantined again if it causes further crashes.",
-                ResponseType = OverviewJson.Default.QuarantinedImage,
-                Status = StatusCodes.Status202Accepted,
+                Responses = [Response.Success(OverviewJson.Default.QuarantinedImage, StatusCodes.Status202Accepted)],
                 Problems = [ProblemKinds.ResourceNotFound],
             }, ReleaseAsync);
     }

@@ -49,15 +49,15 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     private static Operation DefineGet(TenantRoute at, string what, string summary) =>
         new(at.GetOperationId("get", what), summary)
         {
-            ResponseType = GetResponseType(what),
+            Responses = [Response.Success(GetResponseType(what))],
             Problems = [ProblemKinds.ResourceNotFound],
         };
 
     private static Operation DefinePut(TenantRoute at, string what, string summary) =>
         new(at.GetOperationId("put", what), summary)
         {
-            ResponseType = GetResponseType(what),
-            RequiresIfMatch = true,
+            Responses = [Response.Success(GetResponseType(what))],
+            Parameters = [VersionTag.IfMatch],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         };
 

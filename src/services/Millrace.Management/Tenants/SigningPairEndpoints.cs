@@ -20,27 +20,25 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
         var map = new OperationMap(routes, at.Prefix + "/signing-pairs", TenantJson.Default);
         map.Get("", at.Read, new(at.GetOperationId("list", "SigningPairs"), "List URL signing pairs")
         {
-            ResponseType = TenantJson.Default.PagePairForm,
-            IsList = true,
-            LimitDefault = ApiRequest.LimitMax,
+            Responses = [Response.Success(TenantJson.Default.PagePairForm)],
+            Parameters = Pages.Parameters(ApiRequest.LimitMax),
             Problems = [ProblemKinds.ResourceNotFound],
         }, ListAsync);
         map.Post("", at.Write, new(at.GetOperationId("create", "SigningPair"), "Generate a URL signing pair")
         {
-            ResponseType = TenantJson.Default.NewPairForm,
-            Status = StatusCodes.Status201Created,
+            Responses = [Response.Success(TenantJson.Default.NewPairForm, StatusCodes.Status201Created)],
             Problems = [ProblemKinds.BadField, ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, call => CreateAsync(call, at));
         map.Put<PairBody>(
             "/{pair}", at.Write, new(at.GetOperationId("put", "SigningPair"), "Import or update a URL signing pair")
             {
-                ResponseType = TenantJson.Default.PairForm,
+                Responses = [Response.Success(TenantJson.Default.PairForm)],
                 Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
             }, PutAsync);
         map.Delete("/{pair}", at.Write, new(at.GetOperationId("delete", "SigningPair"), "Delete a URL signing pair")
         {
             Description = "URLs signed with this pair are no longer accepted. This operation is idempotent.",
-            Status = StatusCodes.Status204NoContent,
+            Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound],
         }, DeleteAsync);
     }

@@ -24,26 +24,24 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         var map = new OperationMap(routes, Prefix, TenantJson.Default);
         map.Post<TenantBody>("", Operator, new("createTenant", "Create a tenant")
         {
-            ResponseType = TenantJson.Default.TenantForm,
-            Status = StatusCodes.Status201Created,
+            Responses = [Response.Success(TenantJson.Default.TenantForm, StatusCodes.Status201Created)],
             Problems = [ProblemKinds.InvalidState],
         }, CreateAsync);
         map.Get("/{tenant}", Viewer, new("getTenant", "Get a tenant")
         {
-            ResponseType = TenantJson.Default.TenantForm,
+            Responses = [Response.Success(TenantJson.Default.TenantForm)],
             Problems = [ProblemKinds.ResourceNotFound],
         }, GetAsync);
         map.Put<TenantPut>("/{tenant}", Operator, new("putTenant", "Update a tenant's name, plan, limits and regions")
         {
-            ResponseType = TenantJson.Default.TenantForm,
-            RequiresIfMatch = true,
+            Responses = [Response.Success(TenantJson.Default.TenantForm)],
+            Parameters = [VersionTag.IfMatch],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, PutAsync);
         map.Get("/{tenant}/plans", Viewer, new("listTenantPlans", "List a tenant's plan history")
         {
-            ResponseType = TenantJson.Default.PageTenantPlanForm,
-            IsList = true,
-            LimitDefault = ApiRequest.LimitMax,
+            Responses = [Response.Success(TenantJson.Default.PageTenantPlanForm)],
+            Parameters = Pages.Parameters(ApiRequest.LimitMax),
         }, ListPlanHistoryAsync);
         MapStateChanges(map);
     }
@@ -53,7 +51,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         new OperationMap(routes, TenantRoute.Account.Prefix, TenantJson.Default).Get(
             "", AccessPolicy.Tenant, new("getOwnTenant", "Get the tenant that owns the API key")
             {
-                ResponseType = TenantJson.Default.TenantForm,
+                Responses = [Response.Success(TenantJson.Default.TenantForm)],
             }, GetAsync);
 
     private void MapStateChanges(OperationMap map)
@@ -68,7 +66,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         {
             Description = "The tenant's API keys stop working. When the grace period ends, its name, keys and "
                 + "settings are permanently removed. This operation is idempotent.",
-            Status = StatusCodes.Status204NoContent,
+            Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound],
         }, DeleteAsync);
     }
@@ -76,7 +74,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     private static Operation DefineStateChange(string name, string summary) => new(name, summary)
     {
         Description = "Takes effect on all edges within seconds. This operation is idempotent.",
-        ResponseType = TenantJson.Default.TenantForm,
+        Responses = [Response.Success(TenantJson.Default.TenantForm)],
         Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
     };
 

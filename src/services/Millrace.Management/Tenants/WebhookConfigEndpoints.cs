@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
@@ -18,9 +17,8 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
         var map = new OperationMap(routes, at.Prefix + "/endpoints", TenantJson.Default);
         map.Get("", at.Read, new(at.GetOperationId("list", "Endpoints"), "List webhook endpoints")
         {
-            ResponseType = TenantJson.Default.PageEndpointForm,
-            IsList = true,
-            LimitDefault = ApiRequest.LimitMax,
+            Responses = [Response.Success(TenantJson.Default.PageEndpointForm)],
+            Parameters = Pages.Parameters(ApiRequest.LimitMax),
             Problems = [ProblemKinds.ResourceNotFound],
         }, ListAsync);
         map.Put<EndpointBody>("/{endpoint}", at.Write, new(
@@ -28,7 +26,7 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
         {
             Description = "For a new endpoint, the response includes the signing secret. An update does not change "
                 + "the secrets.",
-            ResponseType = TenantJson.Default.EndpointForm,
+            Responses = [Response.Success(TenantJson.Default.EndpointForm)],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, PutAsync);
         map.Post("/{endpoint}:rotate", at.Write, new(
@@ -36,12 +34,12 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
         {
             Description = "Generates a new secret. Webhooks are then signed with both the new secret and the previous "
                 + "one. Any older secret is removed.",
-            ResponseType = TenantJson.Default.EndpointForm,
+            Responses = [Response.Success(TenantJson.Default.EndpointForm)],
             Problems = [ProblemKinds.ResourceNotFound, ProblemKinds.InvalidState],
         }, RotateAsync);
         map.Delete("/{endpoint}", at.Write, new(at.GetOperationId("delete", "Endpoint"), "Delete a webhook endpoint")
         {
-            Status = StatusCodes.Status204NoContent,
+            Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound],
         }, DeleteAsync);
     }

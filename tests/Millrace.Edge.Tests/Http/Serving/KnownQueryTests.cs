@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Internal;
+using Millrace.Web.Operations;
 
 namespace Millrace.Edge.Tests.Http.Serving;
 

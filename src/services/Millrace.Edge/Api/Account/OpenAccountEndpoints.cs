@@ -1,17 +1,13 @@
 using System.ComponentModel;
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Microsoft.OpenApi;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Api.Requests;
-using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
@@ -26,8 +22,8 @@ namespace Millrace.Edge.Api.Account;
 /// URLs. With API keys, the management service provides the same endpoints for each tenant.
 /// </summary>
 internal sealed class OpenAccountEndpoints(
-    ServerDialects dialects, ImageUrlRules rules, IOptions<ImageServingOptions> options, BodyReader body,
-    IOptions<ConvertOptions> convert, TimeProvider time)
+    ServerDialects dialects, ImageUrlRules rules, IOptions<ImageServingOptions> options, JsonBody body,
+    TimeProvider time)
 {
     public const string WhoAmIPath = "/v1/account/whoami";
     public const string SignPath = "/v1/account/urls:sign";
@@ -47,31 +43,21 @@ internal sealed class OpenAccountEndpoints(
         // The operation IDs are those that the management service uses for the same paths.
         var identity = new Response(200, "Success.", typeof(OpenIdentity));
         account.Map("GET HEAD", WhoAmIPath, Describe("getOwnIdentity", "Identify the caller", identity), WhoAmIAsync);
-        account.Map(
-            "POST", SignPath, Describe<SignUrlRequest, SignedUrl>("signOwnUrl", "Sign an image URL"),
-            endpoints.SignAsync);
-        account.Map(
-            "POST", ExplainPath, Describe<ExplainUrlRequest, ExplainedUrl>("explainOwnUrl", "Explain an image URL"),
-            endpoints.ExplainAsync);
+        var json = InspectionJson.Default;
+        var sign = Describe("signOwnUrl", "Sign an image URL", json.SignUrlRequest, json.SignedUrl);
+        account.Map("POST", SignPath, sign, endpoints.SignAsync);
+        var explain = Describe("explainOwnUrl", "Explain an image URL", json.ExplainUrlRequest, json.ExplainedUrl);
+        account.Map("POST", ExplainPath, explain, endpoints.ExplainAsync);
     }
 
     private static Operation Describe(string name, string summary, Response response) =>
         new(name, summary, response) { Tag = "account", Problems = [ProblemKinds.BadParameter] };
 
-    private static Operation Describe<TRequest, TResponse>(string name, string summary)
-    {
-        var response = new Response(200, "Success.")
+    private static Operation Describe(string name, string summary, JsonTypeInfo request, JsonTypeInfo response) =>
+        Describe(name, summary, Response.Success(response)) with
         {
-            Content = document => Schemas.JsonContent(AddSchema<TResponse>(document)),
+            Body = document => Schemas.JsonRequest(document.AddSchema(request)),
         };
-        return Describe(name, summary, response) with
-        {
-            Body = document => Schemas.JsonRequest(AddSchema<TRequest>(document)),
-        };
-    }
-
-    private static OpenApiSchemaReference AddSchema<T>(OpenApiDocument document) =>
-        document.AddSchema(InspectionJson.Default.GetTypeInfo(typeof(T))!);
 
     private static Task WhoAmIAsync(HttpContext context)
     {
@@ -122,27 +108,10 @@ internal sealed class OpenAccountEndpoints(
     private async Task<T?> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
         where T : class
     {
-        using var timeout = new CancellationTokenSource(convert.Value.BodyTimeout, time);
-        var (text, problem) = await JsonBody.ReadAsync(context, body, timeout.Token);
-        if (problem is null && Parse(text.Span, type) is { } request) return request;
-        var fields = string.Join(", ", type.Properties.Select(property => property.Name));
-        await (problem is null
-            ? RejectAsync(context, $"The body must be a JSON object with only these string fields: {fields}.")
-            : ProblemWriter.WriteAsync(context, problem));
-        return null;
-    }
-
-    private static T? Parse<T>(ReadOnlySpan<byte> text, JsonTypeInfo<T> type)
-        where T : class
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(text, type);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        var text = await body.ReadAsync(context, CancellationToken.None);
+        var request = text.IsSuccess ? JsonBody.Reader.Parse(text.Value, type) : text.Error;
+        if (!request.IsSuccess) await ProblemWriter.WriteAsync(context, request.Error);
+        return request.Value;
     }
 
     private static Task RejectAsync(HttpContext context, string reason) =>

@@ -66,10 +66,10 @@ internal sealed record JobRequest(
     public static Problem? CheckNoQuery(HttpRequest request) => request.Query.Keys.FirstOrDefault() is { } name
         ? Problem.Create(
             ProblemKinds.BadParameter,
-            $"The query parameter '{UnknownName.Truncate(name)}' is not allowed when the job is submitted as "
+            $"The query parameter '{FieldProblems.Truncate(name)}' is not allowed when the job is submitted as "
                 + $"JSON.") with
         {
-            Parameter = UnknownName.Truncate(name),
+            Parameter = FieldProblems.Truncate(name),
             Allowed = $"no query parameters; set transform, {WebhookField} and {KeepField} in the JSON body",
             ClosesConnection = true,
         }
@@ -113,7 +113,7 @@ internal sealed record JobRequest(
     // Names are checked here because the transform parser does not know the job parameters.
     private static Problem? CheckName(string name) => Parameters.Contains(name)
         ? null
-        : UnknownName.InQuery(name, Parameters) with { ClosesConnection = true };
+        : ProblemKinds.BadParameter.ForUnknown("query parameter", name, Parameters) with { ClosesConnection = true };
 
     private static Problem? ReadKeep(string text, out TimeSpan? keep)
     {

@@ -17,7 +17,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// query string, or a JSON document that names the image.
 /// </summary>
 internal sealed class JobRequestReader(
-    RequestHead head, BodyReader body, JobSourceReader sources, WebhookDestinations destinations,
+    RequestHead head, BodyReader body, JsonBody json, JobSourceReader sources, WebhookDestinations destinations,
     IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
 {
     /// <summary>Validates the headers and the query string.</summary>
@@ -44,9 +44,9 @@ internal sealed class JobRequestReader(
             var media = MediaKinds.From(context.Request);
             return (WithRetention(context, request), await body.ReadAsync(context, media, permit, deadline.Token));
         }
-        var (text, problem) = await JsonBody.ReadAsync(context, body, deadline.Token);
-        if (problem is not null) return (null, permit.GetEffectiveError(problem));
-        request = JobRequestParser.Read(text, head.GetPresets(context), out problem);
+        var text = await json.ReadAsync(context, deadline.Token);
+        if (!text.IsSuccess) return (null, permit.GetEffectiveError(text.Error));
+        request = JobRequestParser.Read(text.Value, head.GetPresets(context), out var problem);
         problem ??= Check(context, request!.Webhook, request.Keep);
         if (problem is not null) return (null, head.AddPresetHint(context, problem));
         RequestLogData.From(context).Source = request!.Source;

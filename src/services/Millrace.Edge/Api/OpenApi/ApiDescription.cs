@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OpenApi;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.OpenApi;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
@@ -6,8 +8,8 @@ using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.OpenApi;
 
-/// <summary>Adds the parts of the OpenAPI document that all operations share.</summary>
-internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTransformer
+/// <summary>Adds the edge's operations to the OpenAPI document, and the parts that they share.</summary>
+internal sealed class ApiDescription(ICallerSource callers, EndpointDataSource routes) : IOpenApiDocumentTransformer
 {
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
@@ -27,6 +29,11 @@ internal sealed class ApiDescription(ICallerSource callers) : IOpenApiDocumentTr
         document.Security = callers is ApiKeyCallerSource
             ? [document.AddBearerScheme("key", "An API key, which starts with mr_.")]
             : [new()];
+        document.AddOperations(routes.Endpoints.Where(IsOwn));
         return Task.CompletedTask;
     }
+
+    // A single server also has management's account operations, which management adds itself.
+    private static bool IsOwn(Endpoint endpoint) =>
+        endpoint.Metadata.GetMetadata<IAccessPolicy>() is null or RequiredScope;
 }

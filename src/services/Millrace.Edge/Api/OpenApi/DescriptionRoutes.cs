@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
-using Millrace.Edge.Http.Serving;
 using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.OpenApi;

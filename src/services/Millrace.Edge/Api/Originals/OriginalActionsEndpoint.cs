@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
@@ -5,6 +6,7 @@ using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
+using Millrace.Imaging.Transforms;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
@@ -16,49 +18,52 @@ internal sealed class OriginalActionsEndpoint(
     OriginalActions actions, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
     AdmissionGate gate)
 {
-    private static readonly JsonFields<string> DeletionFields =
-        new JsonFields<string>().AddText("prefix", (_, prefix) => prefix);
+    public Task CopyAsync(HttpContext context) => actions.HandleAsync<CopyOriginalRequest>(context, CopyAsync);
 
-    public Task CopyAsync(HttpContext context) => actions.HandleAsync(context, async text =>
-        Parse(context, text, isMove: false, out var copy) ?? await uploader.CopyAsync(
-            context, copy.Source, new(copy.Path, copy.Conditions, new(RemoveLocation: copy.RemoveLocation))));
+    public Task MoveAsync(HttpContext context) => actions.HandleAsync<MoveOriginalRequest>(context, MoveAsync);
 
-    // Without the read scope, a key could move a private image to a path that is served without signatures.
-    public Task MoveAsync(HttpContext context) => actions.HandleAsync(context, async text =>
-        Parse(context, text, isMove: true, out var move) ?? CallerGate.Check(context, KeyScopes.OriginalsRead)
-        ?? CallerGate.Check(context, KeyScopes.OriginalsDelete) ?? await MoveAsync(context, move));
+    public Task DeletePrefixAsync(HttpContext context) => actions.HandleAsync<DeleteOriginalsRequest>(
+        context, (_, request) => writer.DeletePrefixAsync(context, request.Prefix));
 
-    public Task DeletePrefixAsync(HttpContext context) => actions.HandleAsync(context, async text =>
+    public Task SetFocalPointAsync(HttpContext context) =>
+        actions.HandleAsync<SetFocalPointRequest>(context, SetFocalPointAsync);
+
+    private async Task<Problem?> SetFocalPointAsync(HttpContext context, SetFocalPointRequest request)
     {
-        var prefix = "";
-        return DeletionFields.Read(text, ref prefix) ?? (prefix.Length == 0
-            ? OriginalRequest.BadParameter("prefix", "the start of a path, such as shoes/")
-            : await writer.DeletePrefixAsync(context, prefix));
-    });
-
-    public Task SetFocalPointAsync(HttpContext context) => actions.HandleAsync(context, async text =>
-    {
-        if (FocalPointRequest.Parse(text, out var request) is { } invalid) return invalid;
         if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } badHeaders)
             return badHeaders;
         var caller = AuthenticatedCaller.From(context).Caller;
         var fallback = new PathFallback(libraries.Select(caller), caller.Tenant, context.RequestAborted);
         var path = await fallback.ResolveAsync(request.Path);
-        return await writer.SetFocalPointAsync(context, request with { Path = path }, conditions);
-    });
-
-    // The conditional headers refer to the new path, as they do in an upload.
-    private static Problem? Parse(HttpContext context, ReadOnlyMemory<byte> text, bool isMove, out CopyRequest request)
-    {
-        var badHeaders = OriginalRequest.ReadConditions(context.Request.Headers, out var conditions);
-        var invalid = CopyRequest.Parse(text, isMove, out request);
-        if (!request.Overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
-        request = request with { Conditions = conditions };
-        return invalid ?? badHeaders;
+        FocalPoint? point = request.FocalPoint is var (x, y) ? FocalPoint.FromFractions(x, y) : null;
+        return await writer.SetFocalPointAsync(context, path, point, conditions);
     }
 
+    // The conditional headers refer to the new path, as they do in an upload.
+    private static Problem? ReadConditions(HttpContext context, bool overwrite, out WriteConditions conditions)
+    {
+        var badHeaders = OriginalRequest.ReadConditions(context.Request.Headers, out conditions);
+        if (!overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
+        return badHeaders;
+    }
+
+    private async Task<Problem?> CopyAsync(HttpContext context, CopyOriginalRequest copy)
+    {
+        if (ReadConditions(context, copy.Overwrite, out var conditions) is { } badHeaders) return badHeaders;
+        var order = new UploadOrder(copy.Path, conditions, new(RemoveLocation: copy.RemoveLocation));
+        return await uploader.CopyAsync(context, copy.Source, order);
+    }
+
+    // Without the read scope, a key could move a private image to a path that is served without signatures.
+    private async Task<Problem?> MoveAsync(HttpContext context, MoveOriginalRequest move) =>
+        ReadConditions(context, move.Overwrite, out var conditions)
+        ?? CallerGate.Check(context, KeyScopes.OriginalsRead)
+        ?? CallerGate.Check(context, KeyScopes.OriginalsDelete)
+        ?? await MoveFileAsync(context, move, conditions);
+
     // The file is copied because the sweep assumes that a file stays at the path that its upload announced.
-    private async Task<Problem?> MoveAsync(HttpContext context, CopyRequest move)
+    private async Task<Problem?> MoveFileAsync(
+        HttpContext context, MoveOriginalRequest move, WriteConditions conditions)
     {
         var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
         var (library, request) = (libraries.Select(caller), OriginalRequest.HashIdempotencyKey(context.Request));
@@ -75,7 +80,7 @@ internal sealed class OriginalActionsEndpoint(
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var upload = OriginalUpload.From(source, move.Path, await library.ReadAsync(caller.Tenant, source, aborted));
         upload = upload with { MovedFrom = source, Request = request, MoveSource = from };
-        return await writer.PutAsync(context, upload, move.Conditions, claim: null);
+        return await writer.PutAsync(context, upload, conditions, claim: null);
     }
 
     private static async Task<Problem?> RepeatMoveAsync(
@@ -87,4 +92,11 @@ internal sealed class OriginalActionsEndpoint(
         await OriginalResponse.SendAsync(context, moved, isNew: false);
         return null;
     }
+}
+
+internal sealed record DeleteOriginalsRequest(
+    [property: Description("The start of the paths. A folder ends in a slash.")] string Prefix) : ActionRequest
+{
+    protected override Problem? Check() =>
+        Prefix.Length > 0 ? null : OriginalRequest.BadParameter("prefix", "the start of a path, such as shoes/");
 }

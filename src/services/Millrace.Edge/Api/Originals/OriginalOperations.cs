@@ -1,6 +1,5 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Api;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Problems;
 using Millrace.Originals;
 using Millrace.Web.OpenApi;
@@ -11,7 +10,7 @@ namespace Millrace.Edge.Api.Originals;
 /// <summary>The operations on stored originals.</summary>
 internal static class OriginalOperations
 {
-    private const string Removal = "Whether to remove the location from the file's metadata. Default: false.";
+    public const string Removal = "Whether to remove the location from the file's metadata. Default: false.";
 
     private static readonly ProblemKind[] CommonProblems =
     [
@@ -120,24 +119,21 @@ internal static class OriginalOperations
         "signOriginalUpload", "Create a URL to which a browser can upload an original",
         new Response(200, "The signed URL.", typeof(SignedUploadDto)))
     {
-        Body = document => JsonRequest(document.AddSchema("SignUploadRequest", DescribeSignRequest())),
+        Body = RecordSchemas.Request<SignUploadRequest>,
         Problems = [.. KeyProblems, OriginalProblems.BadPath, .. CommonProblems],
     };
 
     public static Operation Copy => new("copyOriginal", "Copy an original, or store an image from a URL", Stored)
     {
         Parameters = [.. DescribeConditions(), DescribeIdempotencyKey()],
-        Body = document => JsonRequest(document.AddSchema("CopyOriginalRequest", DescribeCopy(
-            "original:///PATH, upload:ID, or the URL of an allowed source.",
-            (UploadRules.RemoveLocationName, Flag(Removal))))),
+        Body = RecordSchemas.Request<CopyOriginalRequest>,
         Problems = [.. ProblemKinds.ForNamedSource, .. Put.Problems],
     };
 
     public static Operation Move => new("moveOriginal", "Give an original another path, atomically", Stored)
     {
         Parameters = [.. DescribeConditions(), DescribeIdempotencyKey()],
-        Body = document => JsonRequest(
-            document.AddSchema("MoveOriginalRequest", DescribeCopy("The original to move, as original:///PATH."))),
+        Body = RecordSchemas.Request<MoveOriginalRequest>,
         Problems =
         [
             .. LookupProblems, ProblemKinds.LaneNotAllowed, ProblemKinds.IdempotencyMismatch,
@@ -149,9 +145,7 @@ internal static class OriginalOperations
         "deleteOriginals", $"Delete up to {OriginalWriter.DeletionsMax} originals whose paths start with a prefix",
         new Response(200, "The number of deleted originals.", typeof(OriginalDeletionDto)))
     {
-        Body = document => JsonRequest(document.AddSchema(
-            "DeleteOriginalsRequest",
-            Object(("prefix", Text("The start of the paths. A folder ends in a slash."))).WithRequired("prefix"))),
+        Body = RecordSchemas.Request<DeleteOriginalsRequest>,
         Problems = [.. KeyProblems, .. CommonProblems],
     };
 
@@ -160,33 +154,13 @@ internal static class OriginalOperations
         Found(200, "The original, whose ETag is unchanged.") with { Type = typeof(OriginalDto) })
     {
         Parameters = DescribeConditions(),
-        Body = document => JsonRequest(document.AddSchema(
-            "SetFocalPointRequest",
-            Object(("path", Text("The path of the original.")), (FocalPointRequest.PointField, DescribeFocalPoint()))
-                .WithRequired("path", FocalPointRequest.PointField))),
+        Body = RecordSchemas.Request<SetFocalPointRequest>,
         Problems = [.. LookupProblems, .. CommonProblems],
     };
 
     public static OpenApiParameter DescribeLimit() => Query(
         "limit", $"Maximum number of entries to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
         + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer());
-
-    private static OpenApiSchema DescribeFocalPoint()
-    {
-        var point = Object(("x", DescribeFraction("width")), ("y", DescribeFraction("height"))).WithRequired("x", "y");
-        point.Type |= JsonSchemaType.Null;
-        point.Description = "The point in the upright image, from its top left corner, or null to remove the point.";
-        return point;
-    }
-
-    private static OpenApiSchema DescribeFraction(string side) =>
-        new() { Type = JsonSchemaType.Number, Description = $"A fraction of the {side}, from 0 to 1." };
-
-    private static OpenApiSchema DescribeCopy(string source, params (string, IOpenApiSchema)[] others) => Object(
-    [
-        ("source", Text(source)), ("path", Text("The path of the new original.")),
-        ("overwrite", Flag("Whether an original at that path may be replaced. Default: false.")), .. others,
-    ]).WithRequired("source", "path");
 
     private static Operation Lookup(string name, string summary, params Response[] responses) =>
         new(name, summary, responses)
@@ -200,18 +174,6 @@ internal static class OriginalOperations
 
     private static Dictionary<string, OpenApiMediaType> DescribeFile(OpenApiDocument _) =>
         FileContent("application/octet-stream", "image/*");
-
-    private static OpenApiSchema DescribeSignRequest() => Object(
-        ("path", Text("The only path that the URL can write.")),
-        ("expiresInSeconds", Integer($"Lifetime of the URL. Range: 1 to {SignUploadRequest.SecondsMax}. "
-            + $"Default: {SignUploadRequest.SecondsDefault}.")),
-        ("bytesMax", Integer("Maximum size of the file. Default and upper bound: the image size limit.")),
-        ("pixelsMax", Integer("Maximum number of pixels in all frames together. Default: the image limits.")),
-        ("formats", List(Text("An allowed format, such as jpeg. By default, all formats are allowed."))),
-        ("singleUse", Flag("Whether the URL accepts only one upload. Default: false.")),
-        (UploadRules.RemoveLocationName, Flag(Removal)),
-        ("overwrite", Flag("Whether the upload may replace an existing original. Default: true.")))
-        .WithRequired("path");
 
     private static OpenApiParameter DescribePath() => InPath(
         "path", "The path, such as photos/a.jpg. At most 1024 bytes of UTF-8. A slash may be encoded as %2F.");

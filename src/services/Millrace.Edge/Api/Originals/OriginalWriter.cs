@@ -7,6 +7,7 @@ using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
+using Millrace.Imaging.Transforms;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
@@ -54,12 +55,12 @@ internal sealed partial class OriginalWriter(
 
     // The cache key of a crop contains the focal point, so nothing has to be purged.
     public async Task<Problem?> SetFocalPointAsync(
-        HttpContext context, FocalPointRequest request, WriteConditions conditions)
+        HttpContext context, string path, FocalPoint? point, WriteConditions conditions)
     {
         var caller = AuthenticatedCaller.From(context).Caller;
         conditions = AddLimits(conditions, caller);
         var result = await libraries.Select(caller)
-            .SetFocalPointAsync(caller.Tenant, request.Path, request.Point, conditions, CancellationToken.None);
+            .SetFocalPointAsync(caller.Tenant, path, point, conditions, CancellationToken.None);
         if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
         await OriginalResponse.SendAsync(context, result.After!, isNew: false);
         return null;

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
 using Millrace.Originals;

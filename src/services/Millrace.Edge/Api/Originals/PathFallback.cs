@@ -23,7 +23,7 @@ internal sealed class PathFallback(OriginalLibrary library, string tenant, Cance
     }
 
     /// <summary>Returns the original to move in place of a missing source. A retry finds its target in use.</summary>
-    public async Task<StoredOriginal?> FindSourceAsync(CopyRequest move)
+    public async Task<StoredOriginal?> FindSourceAsync(MoveOriginalRequest move)
     {
         if (move.Overwrite) return null;
         var source = await library.ResolveAsync(tenant, OriginalPath.FromSource(move.Source)!, cancellationToken);

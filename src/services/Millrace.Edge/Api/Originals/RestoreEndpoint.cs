@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
@@ -22,30 +23,17 @@ internal sealed class RestoreEndpoint(
     // Each write needs space for a second copy of its file.
     private static readonly ParallelOptions OneWrite = new() { MaxDegreeOfParallelism = 1 };
 
-    public Task RestoreAsync(HttpContext context) => actions.HandleAsync(context, async text =>
-    {
-        var request = new TrashRequest(new());
-        return TrashRequest.RestoreFields.Read(text, ref request)
-            ?? (request.Query.Id is null ? OriginalRequest.BadParameter("id", "the ID of an entry in the trash") : null)
-            ?? (request.Path is null ? null : OriginalRequest.CheckPath(request.Path))
-            ?? await RestoreOneAsync(context, request);
-    });
+    public Task RestoreAsync(HttpContext context) =>
+        actions.HandleAsync<RestoreOriginalRequest>(context, RestoreOneAsync);
 
-    // Without a start, a repeated request would restore the originals that the first one has replaced.
-    public Task RestorePrefixAsync(HttpContext context) => actions.HandleAsync(context, async text =>
-    {
-        var request = new TrashRequest(new(Limit: EntriesMax));
-        return TrashRequest.RestorePrefixFields.Read(text, ref request)
-            ?? (request is { Overwrite: true, Query.Since: null }
-                ? OriginalRequest.BadParameter("since", "the time to return to if overwrite is true")
-                : await RestorePageAsync(context, request));
-    });
+    public Task RestorePrefixAsync(HttpContext context) =>
+        actions.HandleAsync<RestoreOriginalsRequest>(context, RestorePageAsync);
 
-    private async Task<Problem?> RestoreOneAsync(HttpContext context, TrashRequest request)
+    private async Task<Problem?> RestoreOneAsync(HttpContext context, RestoreOriginalRequest request)
     {
         var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
         var library = libraries.Select(caller);
-        var page = await library.Trash.ListAsync(caller.Tenant, request.Query, aborted);
+        var page = await library.Trash.ListAsync(caller.Tenant, new() { Id = request.Id }, aborted);
         if (page.Entries is not [var entry]) return await RepeatAsync(context, library, caller.Tenant, request);
 
         // Without the read scope, a key could restore a private image to a path that is served without signatures.
@@ -62,19 +50,19 @@ internal sealed class RestoreEndpoint(
 
     // A retry finds its own result.
     private static async Task<Problem?> RepeatAsync(
-        HttpContext context, OriginalLibrary library, string tenant, TrashRequest request)
+        HttpContext context, OriginalLibrary library, string tenant, RestoreOriginalRequest request)
     {
         var current = request.Path is { } path ? await library.FindAsync(tenant, path, context.RequestAborted) : null;
-        if (current?.RestoredFrom != request.Query.Id) return Problem.Create(OriginalProblems.NotInTrash);
+        if (current?.RestoredFrom != request.Id) return Problem.Create(OriginalProblems.NotInTrash);
         await OriginalResponse.SendAsync(context, current!, isNew: false);
         return null;
     }
 
     // With a start, each path gets the version that it had at that time. Otherwise, it gets its last version.
-    private async Task<Problem?> RestorePageAsync(HttpContext context, TrashRequest request)
+    private async Task<Problem?> RestorePageAsync(HttpContext context, RestoreOriginalsRequest request)
     {
         var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
-        var (library, query) = (libraries.Select(caller), request.Query);
+        var (library, query) = (libraries.Select(caller), request.ToQuery() with { Limit = EntriesMax });
         var page = Shorten(await library.Trash.ListAsync(
             caller.Tenant, query with { IsOldestFirst = query.Since is not null, IncludesEvicted = true }, aborted));
         var entries = page.Entries.Where(entry => !entry.IsEvicted).DistinctBy(entry => entry.Original.Path).ToList();
@@ -94,14 +82,14 @@ internal sealed class RestoreEndpoint(
     }
 
     private async Task<(int Restored, Problem?[] Problems)> RestoreEntriesAsync(
-        Caller caller, TrashRequest request, List<TrashedOriginal> entries, CancellationToken aborted)
+        Caller caller, RestoreOriginalsRequest request, List<TrashedOriginal> entries, CancellationToken aborted)
     {
         var library = libraries.Select(caller);
         var (problems, restored) = (new Problem?[entries.Count], 0);
         await Parallel.ForAsync(0, entries.Count, library.IsLowOnSpace ? OneWrite : Writes, async (index, _) =>
         {
             var (entry, path) = (entries[index], entries[index].Original.Path);
-            if (request.Query.IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
+            if (request.ToQuery().IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
             problems[index] = (await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted)).Problem;
             if (problems[index] is null) Interlocked.Increment(ref restored);
         });
@@ -131,4 +119,18 @@ internal sealed class RestoreEndpoint(
             .TakeWhile((entry, i) => entry.IsEvicted || (bytes += entry.Original.Bytes) <= BytesMax || i == 0).ToList();
         return entries.Count == page.Entries.Count ? page : page with { Entries = entries, Next = entries[^1].Id };
     }
+}
+
+internal sealed record RestoreOriginalRequest([property: Description("The ID of the entry.")] string Id) : ActionRequest
+{
+    [Description("The path to restore to. Another path than the entry's needs the read scope too.")]
+    public string? Path { get; init; }
+
+    [Description("Whether another file at that path may be replaced. Default: false.")]
+    public bool Overwrite { get; init; }
+
+    public static Problem? CheckId(string id) =>
+        TrashedOriginal.IsId(id) ? null : OriginalRequest.BadParameter("id", "the ID of an entry in the trash");
+
+    protected override Problem? Check() => CheckId(Id) ?? (Path is null ? null : OriginalRequest.CheckPath(Path));
 }

@@ -1,12 +1,10 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
-using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Imaging.Formats;
 
@@ -14,26 +12,20 @@ namespace Millrace.Edge.Api.Originals;
 
 /// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
 internal sealed class SignUploadEndpoint(
-    ApiErrorHandler errors, UploadTokens tokens, BodyReader body, ImageLimits limits, IRegionDirectory regions,
-    IOptions<ConvertOptions> convert, TimeProvider time)
+    OriginalActions actions, UploadTokens tokens, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
 {
     public const string Path = OriginalRequest.Path + ":sign-upload";
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, SignAsync);
+    public Task HandleAsync(HttpContext context) => actions.HandleAsync<SignUploadRequest>(context, SignAsync);
 
-    private async Task<Problem?> SignAsync(HttpContext context)
+    private async Task<Problem?> SignAsync(HttpContext context, SignUploadRequest request)
     {
-        using var deadline = new RequestDeadline(
-            convert.Value.BodyTimeout, time, context.RequestAborted, CancellationToken.None);
-        var (text, unreadable) = await JsonBody.ReadAsync(context, body, deadline.Token);
-        if (unreadable is not null) return unreadable;
-        if (SignUploadRequest.Parse(text, out var request) is { } invalid) return invalid;
         var caller = AuthenticatedCaller.From(context).Caller;
         var grant = new UploadGrant(
             caller.Tenant, caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(context).ToString(), request.Path,
             Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
             time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite,
-            new(request.Formats, request.PixelsMax, request.RemoveLocation),
+            new(request.GetFormatNames(), request.PixelsMax, request.RemoveLocation),
             request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null);
         var token = await tokens.ProtectAsync(grant, context.RequestAborted);
         await ApiJson.SendAsync(context, new SignedUploadDto(

@@ -1,45 +1,46 @@
-using System.Text.Json;
+using System.ComponentModel;
 using Millrace.Imaging.Formats;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Api.Originals;
 
-/// <summary>The body of a request for a signed upload URL.</summary>
-internal sealed record SignUploadRequest(string Path, long ExpiresInSeconds, long BytesMax, bool Overwrite)
+internal sealed record SignUploadRequest(
+    [property: Description("The only path that the URL can write.")] string Path) : ActionRequest
 {
-    public const int SecondsDefault = 15 * 60;
-    public const int SecondsMax = 7 * 24 * 60 * 60;
+    private const int SecondsMax = 604800;
 
-    private static readonly JsonFields<SignUploadRequest> Fields = new JsonFields<SignUploadRequest>()
-        .AddText("path", (request, value) => request with { Path = value })
-        .AddInteger("expiresInSeconds", SecondsMax, (request, value) => request with { ExpiresInSeconds = value })
-        .AddInteger("bytesMax", long.MaxValue, (request, value) => request with { BytesMax = value })
-        .AddInteger("pixelsMax", long.MaxValue, (request, value) => request with { PixelsMax = value })
-        .Add("formats", "a list of image formats, such as jpeg, png and heic", ReadFormats)
-        .AddFlag("overwrite", (request, value) => request with { Overwrite = value })
-        .AddFlag("singleUse", (request, value) => request with { SingleUse = value })
-        .AddFlag(UploadRules.RemoveLocationName, (request, value) => request with { RemoveLocation = value });
+    [Description("Lifetime of the URL. Range: 1 to 604800. Default: 900.")]
+    public long ExpiresInSeconds { get; init; } = 900;
 
-    public long? PixelsMax { get; private init; }
+    [Description("Maximum size of the file. Default and upper bound: the image size limit.")]
+    public long BytesMax { get; init; } = long.MaxValue;
 
-    public IReadOnlyList<string>? Formats { get; private init; }
+    [Description("Maximum number of pixels in all frames together. Default: the image limits.")]
+    public long? PixelsMax { get; init; }
 
-    public bool SingleUse { get; private init; }
+    [Schema(ItemDescription = "An allowed format, such as jpeg. By default, all formats are allowed.")]
+    public IReadOnlyList<string>? Formats { get; init; }
 
-    public bool RemoveLocation { get; private init; }
+    [Description("Whether the URL accepts only one upload. Default: false.")] public bool SingleUse { get; init; }
 
-    /// <summary>Parses a JSON body. Returns an error if the body is invalid.</summary>
-    public static Problem? Parse(ReadOnlyMemory<byte> text, out SignUploadRequest request)
+    [Description(OriginalOperations.Removal)] public bool RemoveLocation { get; init; }
+
+    [Description("Whether the upload may replace an existing original. Default: true.")]
+    public bool Overwrite { get; init; } = true;
+
+    /// <summary>Returns the canonical names of the allowed formats, or null if all formats are allowed.</summary>
+    public List<string>? GetFormatNames() => Formats?.Select(name => name.ToLowerInvariant())
+        .Select(name => ImageFormats.Parse(name)?.Name() ?? name).Distinct().ToList();
+
+    protected override Problem? Check()
     {
-        request = new("", SecondsDefault, long.MaxValue, Overwrite: true);
-        return Fields.Read(text, ref request) ?? OriginalRequest.CheckPath(request.Path);
-    }
-
-    private static SignUploadRequest? ReadFormats(SignUploadRequest request, JsonElement value)
-    {
-        if (value.ValueKind != JsonValueKind.Array) return null;
-        var names = value.EnumerateArray().Select(item => item.ToString().ToLowerInvariant())
-            .Select(name => ImageFormats.Parse(name)?.Name() ?? name).Distinct().ToList();
+        if (ExpiresInSeconds is < 1 or > SecondsMax)
+            return OriginalRequest.BadParameter("expiresInSeconds", $"an integer from 1 to {SecondsMax}");
+        if (BytesMax < 1) return OriginalRequest.BadParameter("bytesMax", "a positive integer");
+        if (PixelsMax < 1) return OriginalRequest.BadParameter("pixelsMax", "a positive integer");
         var known = Enum.GetValues<ImageFormat>().Select(format => format.Name());
-        return names.Count == 0 || names.Except(known).Any() ? null : request with { Formats = names };
+        if (GetFormatNames() is { } names && (names.Count == 0 || names.Except(known).Any()))
+            return OriginalRequest.BadParameter("formats", "a list of image formats, such as jpeg, png and heic");
+        return OriginalRequest.CheckPath(Path);
     }
 }

@@ -1,47 +1,36 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Requests;
 
-/// <summary>Buffers a small JSON request body.</summary>
-internal static class JsonBody
+/// <summary>Reads a JSON request body within the edge's limits.</summary>
+internal sealed class JsonBody(BodyReader body, IOptions<ConvertOptions> convert, TimeProvider time)
 {
-    /// <summary>The maximum body size in bytes, which fits 16 long transforms with a margin.</summary>
-    public const int BytesMax = 128 * 1024;
+    // This fits 16 long transforms with a margin.
+    private const int BytesMax = 128 * 1024;
+
+    public static JsonBodyReader Reader { get; } = new(BytesMax, ProblemKinds.TooManyBytes, ProblemKinds.BadParameter);
 
     /// <summary>Reads the entire request body.</summary>
-    /// <param name="body">The reader that translates read failures into errors.</param>
-    /// <param name="cancellationToken">Signals the body timeout or a client disconnect.</param>
+    /// <param name="cancellationToken">Ends the read before the body timeout, and with the same error.</param>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
-    public static async Task<(ReadOnlyMemory<byte> Text, Problem? Problem)> ReadAsync(
-        HttpContext context, BodyReader body, CancellationToken cancellationToken)
+    public async Task<Result<byte[], Problem>> ReadAsync(HttpContext context, CancellationToken cancellationToken)
     {
-        if (context.Request.ContentLength > BytesMax) return (default, TooLong());
-        var text = new MemoryStream();
-        var block = new byte[8 * 1024];
+        using var deadline = new RequestDeadline(
+            convert.Value.BodyTimeout, time, context.RequestAborted, cancellationToken);
         try
         {
-            while (await context.Request.Body.ReadAsync(block, cancellationToken) is > 0 and var read)
-            {
-                if (text.Length + read > BytesMax) return (default, TooLong());
-                text.Write(block, 0, read);
-            }
-            return (text.GetBuffer().AsMemory(0, (int)text.Length), null);
+            return await Reader.ReadAsync(context.Request, deadline.Token);
         }
         catch (IOException e)
         {
-            return (default, body.ToProblem(context, e));
+            return body.ToProblem(context, e);
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            return (default, body.CreateTimeoutProblem());
+            return body.CreateTimeoutProblem();
         }
     }
-
-    private static Problem TooLong() => Problem.Create(
-        ProblemKinds.TooManyBytes, FormattableString.Invariant($"At most {BytesMax} bytes of JSON are allowed.")) with
-    {
-        ClosesConnection = true,
-    };
 }

@@ -4,7 +4,6 @@ using Microsoft.OpenApi;
 using Millrace.Configuration;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using static Millrace.Web.OpenApi.Schemas;

@@ -7,7 +7,6 @@ using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using static Millrace.Web.OpenApi.Schemas;

@@ -1,13 +1,11 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.OpenApi;
-using Millrace.Edge.Http.Serving;
 
-namespace Millrace.Edge.Api.Operations;
+namespace Millrace.Web.Operations;
 
-/// <summary>Maps the operations of the public API.</summary>
-internal static class OperationRoutes
+/// <summary>Maps the operations of an API.</summary>
+public static class OperationRoutes
 {
     /// <summary>Maps an operation. The caller must add its access policy.</summary>
     /// <param name="methods">The documented method, and optionally HEAD after a space.</param>
@@ -15,9 +13,6 @@ internal static class OperationRoutes
         this IEndpointRouteBuilder routes, string methods, string pattern, Operation operation, RequestDelegate handle)
     {
         var route = routes.MapMethods(pattern, methods.Split(' '), handle).WithMetadata(operation);
-        return operation.ValidatesOwnQuery
-            ? route.ValidatesOwnQuery()
-            : route.AcceptsQuery(
-                [.. operation.Parameters.Where(each => each.In == ParameterLocation.Query).Select(each => each.Name!)]);
+        return operation.ValidatesOwnQuery ? route.ValidatesOwnQuery() : route.AcceptsQuery([.. operation.QueryNames]);
     }
 }

@@ -1,0 +1,91 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Http.Problems;
+
+namespace Millrace.Edge.Api.Originals;
+
+/// <summary>
+/// The JSON body of a request about originals. The record's name and properties are also its published schema.
+/// Constructor parameters are required, and null means the default of any other field.
+/// </summary>
+internal abstract record ActionRequest
+{
+    private static readonly JsonSerializerOptions Options =
+        new(ApiJson.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+
+    private static readonly JsonElement EmptyText = JsonElement.Parse("\"\"");
+
+    /// <summary>Parses and checks a body.</summary>
+    public static Result<T, Problem> Parse<T>(byte[] text)
+        where T : ActionRequest
+    {
+        var type = (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+        var normalized = Normalize(text, type);
+        if (!normalized.IsSuccess) return normalized.Error;
+        var request = JsonBody.Reader.Parse(normalized.Value, type);
+        if (!request.IsSuccess) return request.Error with { Parameter = request.Error.Parameter!.Split('.', '[')[0] };
+        return request.Value.Check() is { } problem ? problem : request;
+    }
+
+    /// <summary>Returns an error if a value is not allowed.</summary>
+    protected abstract Problem? Check();
+
+    // Removes the nulls. A missing text becomes an empty one, for which Check has the specific error.
+    private static Result<byte[], Problem> Normalize(byte[] text, JsonTypeInfo type)
+    {
+        string[] names = [.. type.Properties.Select(property => property.Name)];
+        if (ReadFields(text, type) is not { } fields)
+        {
+            return Problem.Create(
+                ProblemKinds.BadRequest, $"The body must be a JSON object with the fields {string.Join(", ", names)}.");
+        }
+        var kept = fields.Where(field => field.Value.ValueKind != JsonValueKind.Null).ToDictionary();
+        if (kept.Keys.Except(names).FirstOrDefault() is { } unknown)
+            return ProblemKinds.BadParameter.ForUnknown("field", unknown, names);
+        foreach (var missing in type.Properties.Where(each => each.IsRequired && !kept.ContainsKey(each.Name)))
+        {
+            if (missing.PropertyType == typeof(string)) kept[missing.Name] = EmptyText;
+            else if (missing.IsSetNullable && fields.TryGetValue(missing.Name, out var none)) kept[missing.Name] = none;
+            else return ProblemKinds.BadParameter.ForInvalid(missing.Name, "the field is required", "a value");
+        }
+        return Write(kept);
+    }
+
+    // Returns null unless the text is a JSON object whose names and text fields are valid Unicode.
+    private static Dictionary<string, JsonElement>? ReadFields(byte[] text, JsonTypeInfo type)
+    {
+        try
+        {
+            var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(text);
+            if (fields is null) return null;
+            foreach (var property in type.Properties.Where(each => each.PropertyType == typeof(string)))
+            {
+                if (fields.GetValueOrDefault(property.Name) is { ValueKind: JsonValueKind.String } value)
+                    _ = value.GetString();
+            }
+            return fields;
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    private static byte[] Write(Dictionary<string, JsonElement> fields)
+    {
+        using var text = new MemoryStream();
+        using var writer = new Utf8JsonWriter(text);
+        writer.WriteStartObject();
+        foreach (var (name, value) in fields)
+        {
+            writer.WritePropertyName(name);
+            writer.WriteRawValue(JsonMarshal.GetRawUtf8Value(value));
+        }
+        writer.WriteEndObject();
+        writer.Flush();
+        return text.ToArray();
+    }
+}
