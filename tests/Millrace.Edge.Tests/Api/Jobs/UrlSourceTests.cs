@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Engines;
 using Millrace.Imaging.Formats;
 
@@ -71,6 +73,52 @@ public sealed class UrlSourceTests
         var problem = await direct.ProblemAsync(403, "source-refused");
         Assert.Equal("source", problem.GetProperty("parameter").GetString());
         Assert.Equal(0, asked);
+    }
+
+    [Fact]
+    public async Task Post_UrlThatImageUrlsMayNotUse_IsAccepted()
+    {
+        await using var origin = await StubServer.StartAsync(context => SendAsync(context, FakeImages.Png()));
+        await using var server = await StartAsync(origin, ("Pictures:Sources:Allowed:0", "local:///"));
+
+        using var response = await SubmitAsync(server, origin);
+
+        Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
+    }
+
+    [Fact]
+    public async Task Post_AfterFailuresThatWouldSuspendImageUrls_StillFetches()
+    {
+        await using var origin = await StubServer.StartAsync(context =>
+        {
+            if (context.Request.Path == "/a.png") return SendAsync(context, FakeImages.Png());
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return Task.CompletedTask;
+        });
+        await using var server = await StartAsync(origin);
+        for (var failure = 0; failure < HostGate.FailuresMax; failure++)
+        {
+            using var failed = await SubmitAsync(server, origin, $"/{failure}.png");
+            await failed.ProblemAsync(502, "source-failed");
+        }
+
+        using var response = await SubmitAsync(server, origin);
+
+        Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
+    }
+
+    [Theory]
+    [InlineData("local:///a/photo.png", 202)]
+    [InlineData("local:///photo.png", 400)]
+    public async Task Post_StoredSourceWithoutApiKeys_UsesTheServersList(string source, int status)
+    {
+        var store = new MemorySourceStore { ["/a/photo.png"] = FakeImages.Png() };
+        var parts = new JobServerParts { Services = services => services.AddSingleton<ISourceStore>(store) };
+        await using var server = await JobServer.StartAsync(parts, ("Pictures:Sources:Allowed:0", "local:///a/"));
+
+        using var response = await server.SubmitJsonAsync(new { source, transform = "width=10" });
+
+        Assert.Equal(status, (int)response.StatusCode);
     }
 
     [Fact]

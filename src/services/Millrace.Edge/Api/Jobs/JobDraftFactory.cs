@@ -53,9 +53,9 @@ internal sealed class JobDraftFactory(
             Id = JobRegions.AddTag(Guid.CreateVersion7(time.GetUtcNow()), regions.LocalName),
             Tenant = call.Tenant,
             Source = source!,
-            SourceUrl = JobSourceReader.IsUrl(requested.Source) ? requested.Source : null,
+            SourceUrl = NamedSourceAccess.IsUrl(requested.Source) ? requested.Source : null,
             // The query of a URL can contain a credential.
-            SourceName = JobSourceReader.IsUrl(requested.Source) ? requested.Source!.Split('?')[0] : requested.Source,
+            SourceName = NamedSourceAccess.IsUrl(requested.Source) ? requested.Source!.Split('?')[0] : requested.Source,
             Watermark = GetWatermark(upload),
             Transforms = transforms,
             TransformsWithoutFocalPoint = withoutFocalPoint,

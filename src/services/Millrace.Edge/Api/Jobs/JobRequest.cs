@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Imgproxy;
@@ -24,7 +25,7 @@ internal sealed record JobRequest(
     public const string WebhookField = "webhook";
 
     /// <summary>The name of the JSON field for the location of the watermark image.</summary>
-    public const string WatermarkField = "watermarkSource";
+    public const string WatermarkField = NamedSourceReader.WatermarkField;
 
     private static readonly string[] Parameters =
         [WebhookField, KeepField, PresetParser.Parameter, .. TransformParameters.Accepted.Select(each => each.Name)];

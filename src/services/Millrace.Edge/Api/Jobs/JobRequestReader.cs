@@ -17,7 +17,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// query string, or a JSON document that names the image.
 /// </summary>
 internal sealed class JobRequestReader(
-    RequestHead head, BodyReader body, JsonBody json, JobSourceReader sources, WebhookDestinations destinations,
+    RequestHead head, BodyReader body, JsonBody json, NamedSourceReader sources, WebhookDestinations destinations,
     IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
 {
     /// <summary>Validates the headers and the query string.</summary>
@@ -50,7 +50,9 @@ internal sealed class JobRequestReader(
         problem ??= Check(context, request!.Webhook, request.Keep);
         if (problem is not null) return (null, head.AddPresetHint(context, problem));
         RequestLogData.From(context).Source = request!.Source;
-        var image = await sources.ReadAsync(GetCaller(context), request, permit, deadline, context.RequestAborted);
+        var image = await sources.ReadForJobAsync(
+            context, request.Source!, request.WatermarkSource, permit, deadline,
+            [.. request.Transforms.Select(one => one.Transform.Still)]);
         return (WithRetention(context, request), image);
     }
 

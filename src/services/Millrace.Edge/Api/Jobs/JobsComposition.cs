@@ -12,7 +12,6 @@ using Millrace.Edge.Api.Jobs.Recovery;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
-using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Outbound;
 
@@ -31,7 +30,6 @@ public static class JobsComposition
         services.AddSettings<JobsOptions>();
         services.AddSingleton<IValidateOptions<JobsOptions>, UrlSourcesValidator>();
         services.AddWebhookDestinations();
-        services.AddHttpSourceFetcher();
         services.TryAddSingleton<JobRepository>();
         services.AddSingleton<JobMetrics>();
         services.AddSingleton<ApiMetrics>();
@@ -40,8 +38,9 @@ public static class JobsComposition
         services.AddSingleton<JobList>();
         services.AddSingleton<JobDraftFactory>();
         services.AddSingleton<TruncationCheck>();
-        services.AddSingleton<JobSourceFetcher>();
-        services.AddSingleton<JobSourceReader>();
+        services.AddSingleton(provider => provider.GetRequiredService<IOptions<JobsOptions>>().Value.ToSourceRules());
+        services.AddSingleton<NamedSourceAccess>();
+        services.AddSingleton<NamedSourceReader>();
         services.AddSingleton<JobRequestReader>();
         services.AddSingleton<OpenJobLimiter>();
         services.AddSingleton<JobAcceptance>();

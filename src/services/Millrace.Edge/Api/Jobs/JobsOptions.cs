@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Edge.Api.Requests;
 
 namespace Millrace.Edge.Api.Jobs;
 
@@ -115,6 +116,9 @@ public sealed record JobsOptions
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:01", "00:02:00")]
     public TimeSpan RecoveryInterval { get; init; } = TimeSpan.FromSeconds(30);
+
+    internal NamedSourceRules ToSourceRules() =>
+        new([.. UrlSources.Select(source => source.ToAllowed())], SourceBucket, FetchTimeout, AcceptTimeout);
 }
 
 /// <summary>An origin from which source images can be fetched.</summary>

@@ -11,7 +11,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// <summary>
 /// Handles <c>GET /v1/sources:convert</c> and <c>GET /v1/sources:info</c>, whose query names a source as a job does.
 /// </summary>
-internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, JobSourceReader sources)
+internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, NamedSourceReader sources)
 {
     public const string ConvertPath = "/v1/sources:convert";
     public const string InfoPath = "/v1/sources:info";

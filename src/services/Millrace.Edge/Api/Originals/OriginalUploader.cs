@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
@@ -20,7 +19,7 @@ namespace Millrace.Edge.Api.Originals;
 /// <summary>Admits, reads, probes and stores an upload or a copy. A rejected image is never stored.</summary>
 internal sealed class OriginalUploader(
     OriginalWriter writer, BodyReader body, AdmissionGate gate, TruncationCheck truncation,
-    JobSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
+    NamedSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
 {
     /// <summary>Stores the request body for the authenticated caller and responds, or returns an error.</summary>
     public async Task<Problem?> UploadAsync(HttpContext context, UploadOrder order)

@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
 using Millrace.Originals;
@@ -14,7 +13,7 @@ namespace Millrace.Edge.Api.Originals;
 public static class OriginalsComposition
 {
     /// <summary>
-    /// Registers the services. Requires <see cref="JobsComposition.AddEdgeJobs"/>. A registered
+    /// Registers the services. Requires <c>AddEdgeJobs</c>. A registered
     /// <see cref="SharedOriginalsStore"/> is used in addition to the edge's object store.
     /// </summary>
     public static IServiceCollection AddEdgeOriginals(this IServiceCollection services)

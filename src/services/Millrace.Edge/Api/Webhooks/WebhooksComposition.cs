@@ -6,7 +6,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Webhooks;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using static Millrace.Web.OpenApi.Schemas;
@@ -19,7 +18,7 @@ public static class WebhooksComposition
     private const string Status = "The current delivery status.";
 
     /// <summary>
-    /// Registers the delivery log endpoints. Requires <see cref="JobsComposition.AddEdgeJobs"/>. The webhook sender is
+    /// Registers the delivery log endpoints. Requires <c>AddEdgeJobs</c>. The webhook sender is
     /// a separate component that shares data with the edge through the object store.
     /// </summary>
     public static IServiceCollection AddEdgeWebhooks(this IServiceCollection services)

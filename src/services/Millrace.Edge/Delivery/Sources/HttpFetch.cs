@@ -1,5 +1,3 @@
-using Millrace.Outbound;
-
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>Describes one fetch of an HTTP source.</summary>
@@ -17,5 +15,4 @@ internal sealed record HttpFetch(string Tenant, string Url, Func<Uri, bool> Allo
 
 /// <summary>The outcome of an <see cref="HttpFetch"/>.</summary>
 /// <param name="IsHostHealthy">Whether the host was available, or null if the fetch did not show that.</param>
-/// <param name="Fault">The reason why no response was received, if any.</param>
-internal sealed record HttpFetchOutcome(SourceFetchResult Result, bool? IsHostHealthy, OutboundFault? Fault = null);
+internal sealed record HttpFetchOutcome(SourceFetchResult Result, bool? IsHostHealthy);

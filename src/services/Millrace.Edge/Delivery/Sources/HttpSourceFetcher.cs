@@ -130,14 +130,12 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
     private static HttpFetchOutcome FromFault(OutboundFault fault, bool isRedirected) => fault.Kind switch
     {
         OutboundFaultKind.Refused when isRedirected => new(
-            new SourceFetchResult.Failed(SourceProblems.RejectedRedirect(fault.Reason), SourceFailure.Rejected), null,
-            fault),
+            new SourceFetchResult.Failed(SourceProblems.RejectedRedirect(fault.Reason), SourceFailure.Rejected), null),
         OutboundFaultKind.Refused => new(
-            new SourceFetchResult.Failed(SourceProblems.Rejected(fault.Reason), SourceFailure.Rejected), null, fault),
+            new SourceFetchResult.Failed(SourceProblems.Rejected(fault.Reason), SourceFailure.Rejected), null),
         OutboundFaultKind.TimedOut => new(
-            new SourceFetchResult.Failed(SourceProblems.TimedOut(fault.Reason), SourceFailure.Unavailable), false,
-            fault),
-        _ => new(Unavailable(fault.Reason), fault.Kind == OutboundFaultKind.TooManyRedirects, fault),
+            new SourceFetchResult.Failed(SourceProblems.TimedOut(fault.Reason), SourceFailure.Unavailable), false),
+        _ => new(Unavailable(fault.Reason), fault.Kind == OutboundFaultKind.TooManyRedirects),
     };
 
     private static SourceFetchResult.Failed Unavailable(string reason) =>

@@ -52,12 +52,7 @@ internal sealed partial class ImageSources(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, gone);
         try
         {
-            if (!WebUrl.IsWeb(request.Source)) return await ReadStoredAsync(request, read, linked.Token);
-            var escaped = request with { Source = WebUrl.Escape(request.Source) };
-            return await VideoDownload.FetchAsync(
-                request.Source, read,
-                next => web.FetchAsync(escaped, url => IsAllowed(request, url), next, gone, linked.Token),
-                linked.Token);
+            return await ReadAsync(request, read, gone, linked.Token);
         }
         catch (OperationCanceledException) when (!gone.IsCancellationRequested)
         {
@@ -67,18 +62,29 @@ internal sealed partial class ImageSources(
         }
     }
 
-    /// <summary>Reads a source from one of the operator's stores, without a timeout.</summary>
-    public async Task<SourceFetchResult> ReadStoredAsync(
-        SourceRequest request, SourceRead read, CancellationToken cancellationToken) =>
-        FindStore(request) is var (store, folder)
-            ? await VideoDownload.FetchAsync(
-                request.Source, read,
-                next => ReadAsync(store, request.Source[store.Scheme.Length..], folder, next, cancellationToken),
-                cancellationToken)
-            : new SourceFetchResult.Failed(SourceProblems.NotAllowed(), SourceFailure.Rejected);
+    /// <summary>Reads a source. The caller must limit the time.</summary>
+    /// <param name="gone">Signals that no client is waiting, which is not a failure of the source.</param>
+    /// <param name="cancellationToken">Signals <paramref name="gone"/> or the timeout.</param>
+    public async Task<SourceFetchResult> ReadAsync(
+        SourceRequest request, SourceRead read, CancellationToken gone, CancellationToken cancellationToken)
+    {
+        Func<SourceRead, Task<SourceFetchResult>> fetch;
+        if (WebUrl.IsWeb(request.Source))
+            fetch = next => web.FetchAsync(request, url => IsAllowed(request, url), next, gone, cancellationToken);
+        else if (FindStore(request) is var (store, folder))
+            fetch = next => OpenAsync(store, request.Source[store.Scheme.Length..], folder, next, cancellationToken);
+        else
+            return new SourceFetchResult.Failed(SourceProblems.NotAllowed(), SourceFailure.Rejected);
+        return await VideoDownload.FetchAsync(request.Source, read, fetch, cancellationToken);
+    }
 
-    private bool IsAllowed(SourceRequest request, Uri url) => request.Policy.Restriction?.Allows(url) != false && (
-        request.Policy.IsServer ? _allowed.Allows(url) : request.Policy.Sources.Any(source => source.Matches(url)));
+    /// <summary>Checks whether the request's policy allows a URL, which may be the target of a redirect.</summary>
+    public bool IsAllowed(SourceRequest request, Uri url)
+    {
+        if (request.Policy.Restriction?.Allows(url) == false) return false;
+        if (request.Policy is { IsServer: true, IsForApi: false }) return _allowed.Allows(url);
+        return request.Policy.Sources.Any(source => source.Matches(url));
+    }
 
     // Owners need no permission for their own originals, but a dialect's list of sources still applies.
     private static bool IsOwnOriginal(SourceRequest request) =>
@@ -101,7 +107,7 @@ internal sealed partial class ImageSources(
     private bool IsDenied(string source) =>
         _denied.Length > 0 && _denied.Any(bucket => source.StartsWith(bucket, StringComparison.OrdinalIgnoreCase));
 
-    private async Task<SourceFetchResult> ReadAsync(
+    private async Task<SourceFetchResult> OpenAsync(
         ISourceStore store, string path, string folder, SourceRead read, CancellationToken cancellationToken)
     {
         try

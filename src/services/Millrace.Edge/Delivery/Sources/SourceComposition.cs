@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Millrace.Configuration;
 using Millrace.Outbound;
 
@@ -11,20 +10,13 @@ internal static class SourceComposition
     /// <summary>Registers <see cref="ImageSources"/> with its settings and dependencies.</summary>
     public static IServiceCollection AddImageSources(this IServiceCollection services)
     {
-        services.AddHttpSourceFetcher();
+        services.AddOutbound();
+        services.AddSettings<SourceOptions>();
+        services.AddSingleton<HttpSourceFetcher>();
         services.AddSingleton<HostGate>();
         services.AddSingleton<WebSources>();
         services.AddSingleton<ImageSources>();
         services.AddSettings<OriginalsOptions>().AddSingleton<OriginalResolver>();
-        return services;
-    }
-
-    /// <summary>Registers <see cref="HttpSourceFetcher"/> with its settings. Safe to call more than once.</summary>
-    public static IServiceCollection AddHttpSourceFetcher(this IServiceCollection services)
-    {
-        services.AddOutbound();
-        services.AddSettings<SourceOptions>();
-        services.TryAddSingleton<HttpSourceFetcher>();
         return services;
     }
 }

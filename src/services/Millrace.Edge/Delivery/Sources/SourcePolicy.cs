@@ -3,7 +3,7 @@ using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery.Sources;
 
-/// <summary>The sources that the owner of an image URL may use. Immutable.</summary>
+/// <summary>The sources that the owner of an image URL, or the caller of the API, may use. Immutable.</summary>
 internal sealed class SourcePolicy
 {
     private SourcePolicy(bool isServer, IReadOnlyList<AllowedSource> sources, IReadOnlyList<string> directories) =>
@@ -23,6 +23,16 @@ internal sealed class SourcePolicy
 
     /// <summary>The dialect's list, which a source must also match, or null if there is none.</summary>
     public SourceAllowList? Restriction { get; private init; }
+
+    /// <summary>Whether the policy is for an API request. Only <see cref="Sources"/> then allows a host.</summary>
+    public bool IsForApi { get; private init; }
+
+    /// <summary>The timeout of an API request's fetch.</summary>
+    public TimeSpan ApiTimeout { get; private init; }
+
+    /// <summary>Returns the policy for an API request with the same stores, and with the given HTTP sources.</summary>
+    public SourcePolicy ForApi(IReadOnlyList<AllowedSource> sources, TimeSpan timeout) =>
+        new(IsServer, sources, Directories) { IsForApi = true, ApiTimeout = timeout };
 
     /// <summary>Returns this policy with another <see cref="Restriction"/>.</summary>
     public SourcePolicy Restrict(SourceAllowList? list) =>

@@ -1,9 +1,9 @@
 namespace Millrace.Edge.Delivery.Sources;
 
-/// <summary>A source named by an image URL.</summary>
-/// <param name="Tenant">The tenant that owns the image URL.</param>
+/// <summary>A source named by an image URL or an API request.</summary>
+/// <param name="Tenant">The tenant that owns the image URL or sent the request.</param>
 /// <param name="Source">The absolute source URL.</param>
-/// <param name="Policy">The sources that the owner of the image URL may use.</param>
+/// <param name="Policy">The sources that the tenant may use.</param>
 internal sealed record SourceRequest(string Tenant, string Source, SourcePolicy Policy)
 {
     /// <summary>The version to read if the source is a stored original that has been resolved.</summary>

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Options;
+using Millrace.Imaging.Dialects;
 
 namespace Millrace.Edge.Delivery.Sources;
 
-/// <summary>Fetches the HTTP sources of image URLs within the limits of <see cref="HostGate"/>.</summary>
+/// <summary>Fetches HTTP sources, those of image URLs within the limits of <see cref="HostGate"/>.</summary>
 internal sealed class WebSources(HttpSourceFetcher fetcher, HostGate hosts, IOptions<SourceOptions> options)
 {
     private static readonly string SuspendedMessage =
@@ -16,7 +17,14 @@ internal sealed class WebSources(HttpSourceFetcher fetcher, HostGate hosts, IOpt
         SourceRequest request, Func<Uri, bool> allows, SourceRead read, CancellationToken abandoned,
         CancellationToken cancellationToken)
     {
-        if (!Uri.TryCreate(request.Source, UriKind.Absolute, out var url))
+        // A client of the API decides when to retry, and sends a URL that is already percent-encoded.
+        if (request.Policy.IsForApi)
+        {
+            HttpFetch direct = new(request.Tenant, request.Source, allows, request.Policy.ApiTimeout) { Read = read };
+            return (await fetcher.FetchAsync(direct, cancellationToken)).Result;
+        }
+        var source = WebUrl.Escape(request.Source);
+        if (!Uri.TryCreate(source, UriKind.Absolute, out var url))
         {
             return new SourceFetchResult.Failed(
                 SourceProblems.Rejected("The source is not a valid URL."), SourceFailure.Rejected);
@@ -24,7 +32,7 @@ internal sealed class WebSources(HttpSourceFetcher fetcher, HostGate hosts, IOpt
         using var permit = await hosts.EnterAsync(request.Tenant, url, cancellationToken);
         if (permit is null)
             return new SourceFetchResult.Failed(SourceProblems.Failed(SuspendedMessage), SourceFailure.Unavailable);
-        var fetch = new HttpFetch(request.Tenant, request.Source, allows, options.Value.Timeout)
+        var fetch = new HttpFetch(request.Tenant, source, allows, options.Value.Timeout)
         {
             Read = read,
             IsForServer = request.Policy.IsServer,
