@@ -99,6 +99,9 @@ public sealed class OriginalActionTests : IDisposable
     [InlineData("move", """{"source":"original:///a","path":"a"}""", "400 bad-parameter")]
     [InlineData("move", """{"source":"original:///none","path":"b"}""", "404 original-not-found")]
     [InlineData("delete-prefix", """{"prefix":""}""", "400 bad-parameter")]
+    [InlineData("copy", """{"source":"original:///a"}""", "400 bad-original-path")]
+    [InlineData("copy", """{"source":"original:///none","path":"b","overwrite":null}""", "404 source-not-found")]
+    [InlineData("delete-prefix", """{"prefix":"\ud800"}""", "400 bad-request")]
     [InlineData("delete-prefix", "[]", "400 bad-request")]
     public async Task InvalidRequest_ChangesNothing(string action, string body, string outcome)
     {

@@ -13,6 +13,8 @@ namespace Millrace.Edge.Api.Originals;
 /// </summary>
 internal abstract record ActionRequest
 {
+    private const string SeeSchema = "see the schema in /openapi/v1.json";
+
     private static readonly JsonSerializerOptions Options =
         new(ApiJson.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
 
@@ -49,7 +51,7 @@ internal abstract record ActionRequest
         {
             if (missing.PropertyType == typeof(string)) kept[missing.Name] = EmptyText;
             else if (missing.IsSetNullable && fields.TryGetValue(missing.Name, out var none)) kept[missing.Name] = none;
-            else return ProblemKinds.BadParameter.ForInvalid(missing.Name, "the field is required", "a value");
+            else return ProblemKinds.BadParameter.ForInvalid(missing.Name, "the field is required", SeeSchema);
         }
         return Write(kept);
     }
