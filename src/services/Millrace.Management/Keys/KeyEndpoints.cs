@@ -118,11 +118,11 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
     }
 
     private static ApiResponse ToResponse(ApiRequest call, TenantRoute at, Result<NewKey, ManagementError> outcome) =>
-        outcome.Error is { } refusal
-            ? ManagementErrors.ToProblem(refusal)
+        !outcome.IsSuccess
+            ? ManagementErrors.ToProblem(outcome.Error)
             : ApiResponse.Json(
-                ToForm(outcome.Value!), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
-                location: at.GetPath(call.Tenant, "/keys/" + outcome.Value!.Key.Id));
+                ToForm(outcome.Value), KeyJson.Default.NewKeyForm, status: StatusCodes.Status201Created,
+                location: at.GetPath(call.Tenant, "/keys/" + outcome.Value.Key.Id));
 
     private static KeyForm ToForm(KeyView key) => new()
     {

@@ -53,8 +53,8 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         if (OperatorRoles.Parse(body.Role) is not { } role)
             return FieldProblem.Invalid("role", "the role is unknown", OperatorRoles.Allowed);
         var outcome = await tokens.CreateAsync(call.Caller.Actor, body.Name, role, call.RequestAborted);
-        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
-            new NewOperatorForm { Name = body.Name, Role = body.Role, Token = outcome.Value! },
+        return !outcome.IsSuccess ? ManagementErrors.ToProblem(outcome.Error) : ApiResponse.Json(
+            new NewOperatorForm { Name = body.Name, Role = body.Role, Token = outcome.Value },
             OperatorJson.Default.NewOperatorForm, status: StatusCodes.Status201Created,
             location: $"{Prefix}/{body.Name}");
     }

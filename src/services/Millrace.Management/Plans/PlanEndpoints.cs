@@ -79,8 +79,8 @@ internal sealed class PlanEndpoints(PlanRepository plans)
         return ApiResponse.Json(new Page<PlanForm>(items, next), PlanJson.Default.PagePlanForm);
     }
 
-    private static ApiResponse ToResponse(Result<PlanView, ManagementError> outcome) => outcome.Error is { } refusal
-        ? ManagementErrors.ToProblem(refusal)
+    private static ApiResponse ToResponse(Result<PlanView, ManagementError> outcome) => !outcome.IsSuccess
+        ? ManagementErrors.ToProblem(outcome.Error)
         : ApiResponse.Json(
-            PlanForm.Create(outcome.Value!), PlanJson.Default.PlanForm, VersionTag.Format(outcome.Value!.Revision));
+            PlanForm.Create(outcome.Value), PlanJson.Default.PlanForm, VersionTag.Format(outcome.Value.Revision));
 }

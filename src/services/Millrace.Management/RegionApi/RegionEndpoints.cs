@@ -94,8 +94,8 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
     private async Task<ApiResponse> CreateAsync(ApiRequest call, RegionBody body)
     {
         var outcome = await regions.CreateAsync(call.Caller.Actor, body.Name, body.ToSettings(), call.RequestAborted);
-        if (outcome.Error is { } error) return ManagementErrors.ToProblem(error);
-        var (region, credential) = outcome.Value!;
+        if (!outcome.IsSuccess) return ManagementErrors.ToProblem(outcome.Error);
+        var (region, credential) = outcome.Value;
         return ApiResponse.Json(
             RegionForm.From(region, await CountEdgesAsync(call)) with { Credential = credential },
             RegionJson.Default.RegionForm, VersionTag.Format(region.Revision), StatusCodes.Status201Created,
@@ -107,9 +107,9 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
         if (call.ReadIfMatch(out var version) is { } problem) return problem;
         var outcome = await regions.UpdateAsync(
             call.Caller.Actor, call.GetRouteValue("name"), body.ToSettings(), version, call.RequestAborted);
-        return outcome.Error is { } error
-            ? ManagementErrors.ToProblem(error)
-            : await ToResponseAsync(call, outcome.Value!, null);
+        return !outcome.IsSuccess
+            ? ManagementErrors.ToProblem(outcome.Error)
+            : await ToResponseAsync(call, outcome.Value, null);
     }
 
     private async Task<ApiResponse> RotateAsync(ApiRequest call)
@@ -121,9 +121,9 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
         }
         var outcome = await regions.RotateAsync(
             call.Caller.Actor, call.GetRouteValue("name"), overlap, call.RequestAborted);
-        return outcome.Error is { } error
-            ? ManagementErrors.ToProblem(error)
-            : await ToResponseAsync(call, outcome.Value!.Region, outcome.Value.Credential);
+        return !outcome.IsSuccess
+            ? ManagementErrors.ToProblem(outcome.Error)
+            : await ToResponseAsync(call, outcome.Value.Region, outcome.Value.Credential);
     }
 
     private async Task<ApiResponse> RemoveAsync(ApiRequest call)

@@ -54,10 +54,10 @@ internal sealed class StatusEndpoints(OverviewReader overviews, QuarantineReposi
     private async Task<ApiResponse> ReleaseAsync(ApiRequest call)
     {
         var outcome = await quarantine.ReleaseAsync(call.Caller.Actor, call.GetRouteValue("id"), call.RequestAborted);
-        return outcome.Error is { } error
-            ? ManagementErrors.ToProblem(error)
+        return !outcome.IsSuccess
+            ? ManagementErrors.ToProblem(outcome.Error)
             : ApiResponse.Json(
-                outcome.Value!, OverviewJson.Default.QuarantinedImage, status: StatusCodes.Status202Accepted);
+                outcome.Value, OverviewJson.Default.QuarantinedImage, status: StatusCodes.Status202Accepted);
     }
 }
 

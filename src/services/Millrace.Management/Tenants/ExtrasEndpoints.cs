@@ -129,11 +129,11 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     private async Task<ApiResponse> GetAsync(ApiRequest call, Func<TenantExtras, string, ApiResponse> tell)
     {
         var tenant = await tenants.FindAsync(call.Tenant, call.RequestAborted);
-        if (tenant.Error is { } refusal) return ManagementErrors.ToProblem(refusal);
+        if (!tenant.IsSuccess) return ManagementErrors.ToProblem(tenant.Error);
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
-        return found.Error is { } gone
-            ? ManagementErrors.ToProblem(gone)
-            : tell(found.Value!, VersionTag.Format(tenant.Value!.Revision));
+        return !found.IsSuccess
+            ? ManagementErrors.ToProblem(found.Error)
+            : tell(found.Value, VersionTag.Format(tenant.Value.Revision));
     }
 
     private async Task<ApiResponse> PutAsync(
@@ -142,9 +142,9 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
         if (call.ReadIfMatch(out var version) is { } unmatched) return unmatched;
         var outcome = await extras.UpdateAsync(
             call.Caller.Actor, call.Tenant, before => edit(before), version, call.RequestAborted);
-        return outcome.Error is { } refusal
-            ? ManagementErrors.ToProblem(refusal)
-            : tell(VersionTag.Format(outcome.Value!.Revision));
+        return !outcome.IsSuccess
+            ? ManagementErrors.ToProblem(outcome.Error)
+            : tell(VersionTag.Format(outcome.Value.Revision));
     }
 
     private static ApiResponse ToResponse(IReadOnlyList<AllowedSource> sources, string tag) => ApiResponse.Json(

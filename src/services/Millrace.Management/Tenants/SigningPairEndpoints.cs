@@ -47,9 +47,9 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
     {
         if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
-        return found.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
+        return !found.IsSuccess ? ManagementErrors.ToProblem(found.Error) : ApiResponse.Json(
             Pages.Create(
-                page, [.. found.Value!.SigningPairs.Select(pair => new PairForm { Id = pair.Id })], pair => pair.Id),
+                page, [.. found.Value.SigningPairs.Select(pair => new PairForm { Id = pair.Id })], pair => pair.Id),
             TenantJson.Default.PagePairForm);
     }
 

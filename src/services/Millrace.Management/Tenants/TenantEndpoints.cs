@@ -82,17 +82,17 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     {
         var tenant = new NewTenant(body.Name, body.Plan) { Regions = body.Regions ?? [], Id = body.Id };
         var outcome = await tenants.CreateAsync(call.Caller.Actor, tenant, call.RequestAborted);
-        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
-            TenantForm.From(outcome.Value!), TenantJson.Default.TenantForm, VersionTag.Format(outcome.Value!.Revision),
+        return !outcome.IsSuccess ? ManagementErrors.ToProblem(outcome.Error) : ApiResponse.Json(
+            TenantForm.From(outcome.Value), TenantJson.Default.TenantForm, VersionTag.Format(outcome.Value.Revision),
             StatusCodes.Status201Created, $"{Prefix}/{outcome.Value.Id}");
     }
 
     private async Task<ApiResponse> GetAsync(ApiRequest call)
     {
         var outcome = await tenants.FindAsync(call.Tenant, call.RequestAborted);
-        if (outcome.Error is { } refusal) return ManagementErrors.ToProblem(refusal);
+        if (!outcome.IsSuccess) return ManagementErrors.ToProblem(outcome.Error);
         return ToResponse(
-            outcome.Value!, (await plans.FindAsync(outcome.Value!.Plan, call.RequestAborted)).Value?.Terms);
+            outcome.Value, (await plans.FindAsync(outcome.Value.Plan, call.RequestAborted)).Value?.Terms);
     }
 
     private async Task<ApiResponse> PutAsync(ApiRequest call, TenantPut body)
@@ -133,7 +133,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         ToResponse(await set(call.Caller.Actor, call.Tenant, null, call.RequestAborted));
 
     private static ApiResponse ToResponse(Result<TenantView, ManagementError> outcome) =>
-        outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ToResponse(outcome.Value!, null);
+        !outcome.IsSuccess ? ManagementErrors.ToProblem(outcome.Error) : ToResponse(outcome.Value, null);
 
     private static ApiResponse ToResponse(TenantView tenant, PlanTerms? terms) => ApiResponse.Json(
         TenantForm.From(tenant, terms), TenantJson.Default.TenantForm, VersionTag.Format(tenant.Revision));

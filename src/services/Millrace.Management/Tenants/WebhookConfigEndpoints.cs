@@ -48,8 +48,8 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
     {
         if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
-        return found.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
-            Pages.Create(page, [.. found.Value!.Endpoints.Select(EndpointForm.From)], endpoint => endpoint.Name),
+        return !found.IsSuccess ? ManagementErrors.ToProblem(found.Error) : ApiResponse.Json(
+            Pages.Create(page, [.. found.Value.Endpoints.Select(EndpointForm.From)], endpoint => endpoint.Name),
             TenantJson.Default.PageEndpointForm);
     }
 
@@ -89,8 +89,8 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
             before =>
             {
                 var edited = edit(before.Endpoints.FirstOrDefault(each => each.Name == name));
-                if (edited.Error is { } refused) return refused;
-                made = edited.Value!;
+                if (!edited.IsSuccess) return edited.Error;
+                made = edited.Value;
                 return before with { Endpoints = [.. before.Endpoints.Where(each => each.Name != name), made] };
             },
             null, call.RequestAborted);
