@@ -39,10 +39,7 @@ internal sealed class ReadAheadGate(
         }
         finally
         {
-            lock (_lock)
-            {
-                if (--origin.Users == 0) _origins.Remove(key);
-            }
+            RemoveUser(key, origin);
         }
     }
 
@@ -61,6 +58,14 @@ internal sealed class ReadAheadGate(
             if (!_origins.TryGetValue(key, out var origin)) _origins[key] = origin = new();
             origin.Users++;
             return origin;
+        }
+    }
+
+    private void RemoveUser((string Tenant, string Origin) key, Origin origin)
+    {
+        lock (_lock)
+        {
+            if (--origin.Users == 0) _origins.Remove(key);
         }
     }
 

@@ -40,12 +40,7 @@ internal sealed class LaneLimiter(int places)
         cancellationToken.ThrowIfCancellationRequested();
         var waiter = new Waiter(lane.IsSlow() && !isBrief);
         var node = new LinkedListNode<Waiter>(waiter);
-        lock (_lock)
-        {
-            if (isBegun) _waiting[(int)lane].AddFirst(node);
-            else _waiting[(int)lane].AddLast(node);
-            Dispatch();
-        }
+        Enqueue(node, lane, isBegun);
         await using var cancelled = cancellationToken.UnsafeRegister(
             static (state, token) =>
             {
@@ -62,6 +57,16 @@ internal sealed class LaneLimiter(int places)
         lock (_lock)
         {
             AdjustCounts(wasSlow, -1);
+            Dispatch();
+        }
+    }
+
+    private void Enqueue(LinkedListNode<Waiter> node, Lane lane, bool isBegun)
+    {
+        lock (_lock)
+        {
+            if (isBegun) _waiting[(int)lane].AddFirst(node);
+            else _waiting[(int)lane].AddLast(node);
             Dispatch();
         }
     }
