@@ -56,6 +56,8 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             LogNoAddress(ticket.Id, ticket.Source);
             return new ClaimResult(ClaimStatus.Gone);
         }
+        // The caller is the loop that starts all leases, which must not wait while the request is sent.
+        await Task.Yield();
         var asked = false;
         try
         {
