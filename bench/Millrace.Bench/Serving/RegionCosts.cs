@@ -13,6 +13,18 @@ internal sealed class RegionCosts(BenchPaths paths, ServingRequests requests, in
     private const int Worker = 1;
     private const int Brokers = 2;
 
+    /// <summary>Describes a region with one edge and one worker, and an object store for usage records.</summary>
+    public static RegionOptions CreateOptions(BenchPaths paths, string folder, string program) => new()
+    {
+        Root = paths.Root,
+        Folder = folder,
+        Program = program,
+        Edges = 1,
+        Workers = 1,
+        SharedFiles = true,
+        Webhooks = false,
+    };
+
     /// <param name="programs">This build, and optionally the baseline.</param>
     public async Task PrintAsync(string[] programs, CancellationToken cancellationToken)
     {
@@ -20,8 +32,7 @@ internal sealed class RegionCosts(BenchPaths paths, ServingRequests requests, in
         await using var other =
             programs is [_, var baseline] ? await StartAsync("baseline", baseline, cancellationToken) : null;
         RunningRegion[] regions = other is null ? [ours] : [ours, other];
-        await using var origin = await RunningServer.NginxAsync(
-            new Dictionary<string, byte[]> { ["tiny.jpg"] = requests.Tiny }, cancellationToken);
+        await using var origin = await RunningServer.NginxAsync(requests.Sources, cancellationToken);
         await using var proxy = await RunningServer.NginxProxyAsync(origin.Address, cancellationToken);
         var proxied = CreateUploads(
             new Uri(proxy.Address, "tiny.jpg"), ServingRequests.LargeBytes, proxy.GetProcessIds());
@@ -53,18 +64,7 @@ internal sealed class RegionCosts(BenchPaths paths, ServingRequests requests, in
         return TimeSpan.FromSeconds(seconds).TotalMicroseconds / Uploads;
     }
 
-    // With an object store, the edge records usage.
     private Task<RunningRegion> StartAsync(string name, string program, CancellationToken cancellationToken) =>
         RunningRegion.StartAsync(
-            new RegionOptions
-            {
-                Root = paths.Root,
-                Folder = Path.Combine(paths.Root, "artifacts", "bench", name),
-                Program = program,
-                Edges = 1,
-                Workers = 1,
-                SharedFiles = true,
-                Webhooks = false,
-            },
-            cancellationToken);
+            CreateOptions(paths, Path.Combine(paths.Root, "artifacts", "bench", name), program), cancellationToken);
 }

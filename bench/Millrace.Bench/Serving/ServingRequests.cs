@@ -22,8 +22,8 @@ internal sealed class ServingRequests : IDisposable
         var photo = Photo.Jpegs(paths)[0].Bytes;
         using var tiny = Image.ThumbnailBuffer(photo, TinyWidth);
         Tiny = tiny.JpegsaveBuffer(keep: Enums.ForeignKeep.None);
-        File.WriteAllBytes(Path.Combine(Folder, "photo.jpg"), photo);
-        File.WriteAllBytes(Path.Combine(Folder, "tiny.jpg"), Tiny);
+        Sources = new Dictionary<string, byte[]> { ["photo.jpg"] = photo, ["tiny.jpg"] = Tiny };
+        foreach (var (name, bytes) in Sources) File.WriteAllBytes(Path.Combine(Folder, name), bytes);
     }
 
     /// <summary>The directory from which the servers must read local sources.</summary>
@@ -31,8 +31,20 @@ internal sealed class ServingRequests : IDisposable
 
     public byte[] Tiny { get; }
 
+    /// <summary>The images by file name.</summary>
+    public IReadOnlyDictionary<string, byte[]> Sources { get; }
+
     /// <summary>Returns the same URL each time.</summary>
     public static Uri GetCachedUrl(Uri server) => new(server, "/unsafe/w:330/plain/local:///photo.jpg");
+
+    /// <summary>Returns the same URL each time. Its source needs no revalidation.</summary>
+    /// <param name="origin">An nginx that serves the <see cref="Sources"/>.</param>
+    public static Uri GetCachedUrl(Uri server, Uri origin) =>
+        new(server, $"/unsafe/w:330/plain/{origin}photo.jpg%3Fexpires=1h");
+
+    /// <summary>Returns a URL whose source is not cached either.</summary>
+    public Uri CreateUncachedUrl(Uri server, Uri origin) =>
+        new(server, FormattableString.Invariant($"/unsafe/w:32/plain/{origin}tiny.jpg%3F{GetNextNumber()}"));
 
     public Uri CreateUncachedUrl(Uri server) =>
         new(server, FormattableString.Invariant($"/unsafe/w:32/cb:{GetNextNumber()}/plain/local:///tiny.jpg"));

@@ -39,14 +39,15 @@ internal sealed class RunningServer(string name, ProcessStartInfo start, Uri add
         "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
     /// <summary>Starts nginx to serve the given static files. It answers an upload like a GET request.</summary>
+    /// <remarks>A query such as <c>expires=1h</c> sets the lifetime of the response.</remarks>
     public static Task<RunningServer> NginxAsync(
         IReadOnlyDictionary<string, byte[]> files, CancellationToken cancellationToken)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
         foreach (var (name, bytes) in files) File.WriteAllBytes(Path.Combine(folder.FullName, name), bytes);
         return StartNginxAsync(
-            "nginx, static files", folder, http: "", $"root {folder.FullName}; error_page 405 =200 $uri;",
-            cancellationToken);
+            "nginx, static files", folder, http: "",
+            $"root {folder.FullName}; expires $arg_expires; error_page 405 =200 $uri;", cancellationToken);
     }
 
     /// <summary>Starts nginx as a reverse proxy that buffers uploads in memory.</summary>
