@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Testing;
@@ -31,6 +32,10 @@ public sealed class PlanTests
     // Each of three edges admits 1,000 kernels + 1,000 / 3 waiting requests. Each request stays for 9 + 1 s.
     private const string SlowClients = "--rps 100 --jobs-percent 0 --edges 3 --workers 10 --kernels 100 "
         + "--conversion-ms 1000 --client-ms 9000";
+
+    // Neither cores, the network nor memory limit these servers.
+    private const string Ample = "--rps 1000 --jobs-percent 0 --cores 1000 --gbit 1000 --image-kb 1 --result-kb 1 "
+        + "--edge-ms 0.1 --worker-ms 0.1 --kernel-ms 0.1 --client-ms 0";
 
     [Theory]
     [InlineData(Cached, "API servers", 2, 8734, "cores", 1.145, "Gbit/s", 0.64)]
@@ -94,6 +99,24 @@ public sealed class PlanTests
 
         Assert.Equal((cells, 20), ((int)plan["cells"]!, (int)plan["cellsNeeded"]!));
         Assert.Equal(fullAt, (int)plan["parts"]!.AsArray()[^1]!["fullAtRps"]!);
+    }
+
+    // The columns of the published table are an upload, an uncached URL, a cache hit and a worker.
+    [Theory]
+    [InlineData("API servers", "", new[] { 0, 1 })]
+    [InlineData("API servers", " --cache-hit-percent 100", new[] { 2 })]
+    [InlineData("workers", "", new[] { 3 })]
+    public async Task Plan_WithAmpleHardware_StopsAtThePublishedCeiling(string part, string option, int[] columns)
+    {
+        var row = File.ReadLines(Path.Combine(TestFiles.Root, "docs/internals/performance.md"))
+            .Single(line => line.StartsWith("| **Ceiling", StringComparison.Ordinal)).Split('|')[2..];
+        var ceiling = columns.Min(i => int.Parse(row[i], NumberStyles.Number, CultureInfo.InvariantCulture));
+
+        var plan = await PlanAsync(Ample + " --edges 2 --workers 2" + option);
+
+        var found = plan["parts"]!.AsArray().Single(each => (string?)each!["name"] == part)!;
+        Assert.Equal(ceiling, (int)found["fullAtRps"]!);
+        Assert.InRange((int)plan["singleServer"]!["fullAtRps"]!, 1, ceiling);
     }
 
     [Theory]

@@ -49,7 +49,7 @@ internal sealed record CapacityPlan(
         var load = new Workload(figures);
         var workers = PlanServers(
             "workers", figures, figures.Workers,
-            [load.GetCores(figures.WorkerMs + figures.KernelMs), load.WorkerNetwork, load.Kernels]);
+            [load.GetCores(figures.WorkerMs + figures.KernelMs), load.WorkerNetwork, load.Kernels, load.WorkerSerial]);
         var edges = PlanEdges(figures, load, workers.Servers * load.Kernels.Capacity);
         // Queue messages contain no image data, so their network traffic is ignored.
         var queue = PlanServers(
@@ -83,7 +83,8 @@ internal sealed record CapacityPlan(
         return PlanWith(load.GetInFlight(kernels, estimate.Servers));
 
         PlanPart PlanWith(PlanNeed inFlight) => PlanServers(
-            "API servers", figures, figures.Edges, [load.GetCoresWithHits(figures.EdgeMs), load.EdgeNetwork, inFlight]);
+            "API servers", figures, figures.Edges,
+            [load.GetCoresWithHits(figures.EdgeMs), load.EdgeNetwork, inFlight, load.EdgeSerial]);
     }
 
     private static PlanPart PlanServers(
@@ -108,7 +109,8 @@ internal sealed record CapacityPlan(
 
     private static PlanPart PlanSingleServer(PlanFigures figures, Workload load) => PlanPart.Create(
         "single server", figures.Rps, load.GetCoresWithHits(SingleServerMs + figures.KernelMs), load.EdgeNetwork,
-        load.GetInFlight(load.Kernels.Capacity, edges: 1), load.Kernels, new("puts/s", load.Puts, FileStorePuts));
+        load.GetInFlight(load.Kernels.Capacity, edges: 1), load.Kernels, new("puts/s", load.Puts, FileStorePuts),
+        load.SingleServerSerial);
 
     // Each job writes one row. A tenant's other requests are combined into one row per batch.
     private static PlanPart PlanLedger(PlanFigures figures, int edges)

@@ -10,7 +10,7 @@ internal static class PlanReport
 {
     private const int NameWidth = 14;
     private const int ServersWidth = 9;
-    private const int NeedsWidth = 48;
+    private const int NeedsWidth = 62;
     private const double Gigabyte = 1e9;
 
     private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };

@@ -10,6 +10,20 @@ internal sealed class Workload(PlanFigures figures)
     private const double CacheHitMs = 0.1;
 
     /// <summary>
+    /// Conversions per second that the locks and loops of one edge allow, with any number of cores. It is the lower of
+    /// the ceilings that <c>./dev bench serving</c> calculates for uploads and for uncached URLs.
+    /// </summary>
+    private const double EdgeCeiling = 22_800;
+
+    /// <summary>The calculated ceiling of one edge for cache hits per second.</summary>
+    private const double CacheHitCeiling = 271_700;
+
+    /// <summary>The calculated ceiling of one worker, in conversions per second.</summary>
+    private const double WorkerCeiling = 28_500;
+
+    private const string SerialUnit = "serial load";
+
+    /// <summary>
     /// Number of objects stored per job: the source image, the job record, the worker's claim, the result image and the
     /// final status.
     /// </summary>
@@ -29,6 +43,15 @@ internal sealed class Workload(PlanFigures figures)
 
     /// <summary>The traffic of a worker in the busier direction.</summary>
     public PlanNeed WorkerNetwork => Network(Conversions * Math.Max(figures.ImageKb, figures.ResultKb));
+
+    /// <summary>The number of edges whose slowest serial section the load would occupy completely.</summary>
+    public PlanNeed EdgeSerial => new(SerialUnit, (Conversions / EdgeCeiling) + (Hits / CacheHitCeiling), 1);
+
+    /// <summary>The number of workers whose slowest serial section the load would occupy completely.</summary>
+    public PlanNeed WorkerSerial => new(SerialUnit, Conversions / WorkerCeiling, 1);
+
+    /// <summary>The sum of both, because a single server's edge and worker share the log and the pauses.</summary>
+    public PlanNeed SingleServerSerial => new(SerialUnit, EdgeSerial.Amount + WorkerSerial.Amount, 1);
 
     /// <summary>The busy kernels.</summary>
     public PlanNeed Kernels => new(
