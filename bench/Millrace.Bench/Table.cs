@@ -5,6 +5,9 @@ namespace Millrace.Bench;
 /// <summary>Collects rows and prints them as a Markdown table.</summary>
 internal sealed class Table(params string[] headers)
 {
+    /// <summary>The cell of a figure that does not apply.</summary>
+    public const string Absent = "-";
+
     private readonly List<string[]> _rows = [];
 
     public void Add(params object[] cells) => _rows.Add([.. cells.Select(Text)]);
@@ -33,6 +36,7 @@ internal sealed class Table(params string[] headers)
         double number when Math.Abs(number) >= 100 => number.ToString("0", CultureInfo.InvariantCulture),
         double number when Math.Abs(number) >= 10 => number.ToString("0.0", CultureInfo.InvariantCulture),
         double number => number.ToString("0.00", CultureInfo.InvariantCulture),
+        ValueTuple<double, double>(var first, var second) => $"{Text(first)}, {Text(second)}",
         IFormattable other => other.ToString(null, CultureInfo.InvariantCulture),
         _ => cell.ToString() ?? "",
     };

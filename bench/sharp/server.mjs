@@ -63,7 +63,9 @@ const handleRequest = async (request, response) => {
   }
 };
 
-if (cluster.isPrimary) {
+if (port === '--version') {
+  console.log(`${sharp.versions.sharp} with libvips ${sharp.versions.vips}`);
+} else if (cluster.isPrimary) {
   for (let i = 0; i < Number(processes); i++) cluster.fork();
 } else {
   sharp.cache(false);

@@ -4,18 +4,15 @@ using Millrace.Bench.SideBySide;
 namespace Millrace.Bench.Comparison;
 
 /// <summary>
-/// Compares the speed, the file sizes and the memory of Millrace and sharp, at equal perceptual scores.
+/// Compares the speed, the file sizes and the memory of Millrace with those of sharp and imgproxy, at equal perceptual
+/// scores.
 /// </summary>
 internal static class CompareCommand
 {
-    private const int WholeRounds = 11;
+    private const int WholeRounds = 7;
     private const int BriefRounds = 3;
     private const int WholeSeconds = 1;
     private const int BriefSeconds = 1;
-    private const double Megabyte = 1e6;
-
-    // The warm-up must cover JIT compilation. Later workloads differ only in native code.
-    private const int WarmUpPasses = 250;
 
     private static readonly Option<int?> Rounds =
         BenchOptions.CreateCountOption("--rounds", "Number of rounds per server", WholeRounds, BriefRounds);
@@ -29,76 +26,78 @@ internal static class CompareCommand
         AllowMultipleArgumentsPerToken = true,
     };
 
+    private static readonly Option<FileInfo?> Imgproxy = new("--imgproxy")
+    {
+        Description = "Path of an executable of imgproxy 4 or later, to compare with too.",
+    };
+
+    private static readonly Option<bool> NoSharp = new("--no-sharp")
+    {
+        Description = "Compare only with imgproxy.",
+    };
+
     public static Command Create()
     {
-        const string Text = "Compare speed, file sizes at equal quality, and memory with node + sharp.";
-        var command = new Command("compare", Text) { Rounds, Seconds, Jobs, BenchOptions.Baseline };
+        const string Text = "Compare speed, file sizes at equal quality, and memory with node + sharp and imgproxy.";
+        var command = new Command("compare", Text) { Rounds, Seconds, Jobs, BenchOptions.Baseline, Imgproxy, NoSharp };
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        try
+        {
+            Validate(parsed);
+            return await CompareAsync(parsed, cancellationToken) ? 0 : 1;
+        }
+        catch (ComparisonException exception)
+        {
+            Console.Error.WriteLine(exception.Message);
+            return 1;
+        }
+    }
+
+    private static void Validate(ParseResult parsed)
+    {
+        if (parsed.GetValue(NoSharp) && parsed.GetValue(Imgproxy) is null)
+            throw new ComparisonException("--no-sharp needs --imgproxy PATH.");
+        if (parsed.GetValue(Rounds) < 1 || parsed.GetValue(Seconds) < 1)
+            throw new ComparisonException("--rounds and --seconds must be at least 1.");
+    }
+
+    private static async Task<bool> CompareAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
         var paths = new BenchPaths(BenchOptions.GetRoot(parsed));
-        var rounds = BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds);
-        var seconds = BenchOptions.Get(parsed, Seconds, WholeSeconds, BriefSeconds);
-        var wanted = parsed.GetValue(Jobs) is { Length: > 0 } parts ? parts : [""];
-        BenchOptions.PrintTitle("Compare", $"compare --rounds {rounds} --seconds {seconds}");
+        var (imgproxy, hasSharp) = (parsed.GetValue(Imgproxy)?.FullName, !parsed.GetValue(NoSharp));
+        var versions = await ServerVersions.ReadAsync(paths, hasSharp, imgproxy);
         using var load = new LoadGenerator(TimeProvider.System);
         using var sources = new CompareSources(paths);
-        var jobs = CompareJob.CreateAll(sources);
-        paths = paths with { Images = sources.Folder };
-        await using var millrace = await RunningServer.MillraceAsync(paths, "", cancellationToken);
-        await using var sharp = await RunningServer.SharpAsync(paths, cancellationToken);
-        await using var baseline = parsed.GetValue(BenchOptions.Baseline) is { } program
-            ? await RunningServer.MillraceAsync(paths, "", cancellationToken, program.FullName)
-            : null;
-        var servers = new Servers(millrace, sharp, baseline);
-        await MeasureMemoryAsync(servers, jobs[0], load, cancellationToken);
-        new Table([.. JobComparison.Columns, .. baseline is null ? [] : JobComparison.BaselineColumns]).PrintHeader();
-        var selected = jobs.Where(job => wanted.Any(part => job.Name.Contains(part, StringComparison.Ordinal)));
-        var (speedups, failures) = (new List<double>(), 0);
-        foreach (var job in selected)
-        {
-            try
-            {
-                var comparison = new JobComparison(job, servers, load);
-                Table.PrintRow(await comparison.RunAsync(rounds, seconds, cancellationToken));
-                if (comparison.Speedup is { } speedup) speedups.Add(speedup);
-            }
-            catch (HttpRequestException exception)
-            {
-                // The other rows of a long run are still worth having.
-                Table.PrintRow([job.Name, job.Width, $"Failed: {exception.Message}"]);
-                failures++;
-            }
-        }
-        PrintSummary(speedups);
-        return Math.Sign(failures);
+        await using var origin = await SourceOrigin.StartAsync(sources.Folder);
+        var setup = new CompareSetup(
+            paths with { Images = sources.Folder }, load, BenchOptions.Get(parsed, Rounds, WholeRounds, BriefRounds),
+            BenchOptions.Get(parsed, Seconds, WholeSeconds, BriefSeconds),
+            parsed.GetValue(BenchOptions.Baseline)?.FullName);
+        var sharp = hasSharp ? new SharpComparison(setup, sources) : null;
+        var other = imgproxy is null ? null : new ImgproxyComparison(setup, new(sources, origin), imgproxy);
+        var wanted = parsed.GetValue(Jobs) ?? [];
+        EnsureKnown(wanted, [.. sharp?.Jobs ?? [], .. other?.Jobs ?? []]);
+
+        BenchOptions.PrintTitle("Compare", $"compare --rounds {setup.Rounds} --seconds {setup.Seconds}");
+        Console.Out.WriteLine($"Versions: {versions}\n");
+        var isComplete = sharp is null || await sharp.RunAsync(IsWanted, cancellationToken);
+        isComplete &= other is null || await other.RunAsync(IsWanted, cancellationToken);
+        return isComplete;
+
+        bool IsWanted(CompareJob job) => wanted.Length == 0 || wanted.Any(part => Matches(job, part));
     }
 
-    public static void PrintSummary(List<double> speedups)
+    private static void EnsureKnown(string[] wanted, List<CompareJob> jobs)
     {
-        if (speedups.Count == 0) return;
-        var (mean, worst) = (Statistics.GeometricMean(speedups), speedups.Min());
-        Console.Out.WriteLine(FormattableString.Invariant(
-            $"\nSpeed vs. sharp in {speedups.Count} rows: geometric mean {mean:0.00}, worst row {worst:0.00}"));
+        if (wanted.FirstOrDefault(part => !jobs.Exists(job => Matches(job, part))) is not { } unknown) return;
+        var names = string.Join("\n  ", jobs.Select(job => job.Name).Distinct());
+        throw new ComparisonException($"No workload's name contains '{unknown}'. The names are:\n  {names}");
     }
 
-    // The load also serves as the warm-up. Memory is read immediately, before an idle server releases any.
-    private static async Task MeasureMemoryAsync(
-        Servers servers, CompareJob job, LoadGenerator load, CancellationToken cancellationToken)
-    {
-        var table = new Table("Server under JPEG load", "Processes", "RSS, MB", "PSS, MB");
-        foreach (var server in new[] { servers.Millrace, servers.Sharp, servers.Baseline }.OfType<RunningServer>())
-        {
-            var contender = new Contender(server, job, load) { IsSharp = server == servers.Sharp };
-            await contender.RunAsync(WarmUpPasses, cancellationToken);
-            var tree = ProcessStats.Tree(server.ProcessId);
-            table.Add(
-                server.Name, tree.Count, tree.Sum(process => process.ResidentBytes) / Megabyte,
-                tree.Sum(process => process.ProportionalBytes()) / Megabyte);
-        }
-        table.Print();
-    }
+    private static bool Matches(CompareJob job, string part) => job.Name.Contains(part, StringComparison.Ordinal);
 }

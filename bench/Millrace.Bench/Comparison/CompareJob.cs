@@ -11,8 +11,8 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
     public IReadOnlyList<Photo> Originals { get; init; } = Photos;
 
     /// <summary>
-    /// Further options: in imgproxy's URL syntax for Millrace, and as query parameters for sharp. The latter are null
-    /// if sharp cannot do the conversion.
+    /// Further options: in imgproxy's URL syntax for Millrace and imgproxy, and as query parameters for sharp. The
+    /// latter are null if sharp cannot do the conversion.
     /// </summary>
     public (string Millrace, string? Sharp) Options { get; init; } = ("", "");
 
@@ -23,6 +23,15 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
 
     /// <summary>The number of requests in flight. Too many slow ones would exceed Millrace's queue timeout.</summary>
     public int Concurrency { get; init; } = 8;
+
+    /// <summary>The fewest requests per client in a round. More than one keeps many clients busy for a while.</summary>
+    public int RequestsPerClientMin { get; init; } = 1;
+
+    /// <summary>Millrace's quality, or 0 for its default.</summary>
+    public int Quality { get; init; }
+
+    /// <summary>The base URL of the images, or null for local files. sharp reads only local files.</summary>
+    public Uri? Origin { get; init; }
 
     public bool IsLossless => Format == "png";
 
@@ -46,6 +55,7 @@ internal sealed record CompareJob(string Name, IReadOnlyList<Photo> Photos, int 
         new("JPEG with an Artist tag to WebP", sources.Credited, 800, "webp"),
         new("JPEG to progressive JPEG", sources.Photos, 400, "jpeg") { Options = ("/jpgo:1", "&progressive") },
         Edit("Display P3 JPEG to JPEG", sources.DisplayP3, 800, ("", "")),
+        Edit("CMYK JPEG to JPEG", sources.Cmyk, 800, ("", "")),
         Edit("Sharpen", sources.Photos, 800, ("/sh:1", "&sharpen=1")),
         Edit("Crop", sources.Photos, 400, ("/c:1101:701:nowe:203:101", "&crop=203,101,1101,701")),
         Edit("Padding", sources.Photos, 400, ("/pd:15/bg:ffffff", "&padding=15")),

@@ -35,6 +35,9 @@ internal sealed class CompareSources(BenchPaths paths) : IDisposable
     public IReadOnlyList<Photo> DisplayP3 => field ??=
         [.. Photos.Select(photo => Save("p3-" + photo.Name, AddDisplayP3(photo.Bytes)))];
 
+    public IReadOnlyList<Photo> Cmyk => field ??= Recode(
+        Few, "cmyk.jpg", 1600, image => image.IccTransform("cmyk", inputProfile: "srgb").JpegsaveBuffer(q: 85));
+
     public IReadOnlyList<Photo> Small => field ??= Recode(Few, "small.jpg", 800, SmallJpeg);
 
     /// <summary>A JPEG of 682 × 1024 pixels.</summary>
@@ -77,6 +80,9 @@ internal sealed class CompareSources(BenchPaths paths) : IDisposable
         using var pixels = small.CopyMemory();
         return Save(name, save(pixels));
     }
+
+    public List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, Func<Image, byte[]> save) =>
+        [.. photos.Select(photo => Recode(photo, $"{photo.Name[..3]}-{suffix}", widthMax, save))];
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -126,9 +132,6 @@ internal sealed class CompareSources(BenchPaths paths) : IDisposable
 
     private List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, string format) =>
         Recode(photos, suffix, widthMax, image => image.WriteToBuffer(format));
-
-    private List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, Func<Image, byte[]> save) =>
-        [.. photos.Select(photo => Recode(photo, $"{photo.Name[..3]}-{suffix}", widthMax, save))];
 
     // The bundled libvips cannot read or write HEIC.
     private Photo Convert(Photo source, string name, params string[] options)

@@ -1,94 +1,94 @@
-using System.Globalization;
 using Millrace.Bench.SideBySide;
 
 namespace Millrace.Bench.Comparison;
 
-/// <summary>The servers that are compared.</summary>
-/// <param name="Baseline">Another build of Millrace, or null.</param>
-internal sealed record Servers(RunningServer Millrace, RunningServer Sharp, RunningServer? Baseline);
+/// <summary>Millrace's results for a workload, relative to the rival's. Inapplicable figures are null.</summary>
+/// <param name="Score">Millrace's mean score.</param>
+/// <param name="Blockiness">Millrace's blockiness and the rival's.</param>
+internal sealed record QualityComparison(
+    double Score, double? BytesAtScore = null, double? BytesAtPsnr = null, (double, double)? Blockiness = null);
 
 /// <summary>Compares the servers on one workload: first their results, and then their speed.</summary>
-internal sealed class JobComparison(CompareJob job, Servers servers, LoadGenerator load)
+/// <param name="rival">sharp or imgproxy, or null if it cannot do the conversion.</param>
+/// <param name="baseline">Another build of Millrace, or null.</param>
+internal sealed class JobComparison(
+    CompareJob job, CompareSetup setup, RunningServer millrace, Contender? rival, RunningServer? baseline)
 {
-    public static readonly string[] Columns =
-    [
-        "Request", "Width", "CPU time, ms", "Speed vs. sharp", "Score", "Bytes at equal score", "Bytes at equal PSNR",
-        "Blockiness, and sharp's",
-    ];
-
     public static readonly string[] BaselineColumns = ["CPU time vs. baseline", "Bytes vs. baseline at equal score"];
 
-    private const string Absent = "-";
     private const int RoundsMin = 3;
 
-    private readonly QualityMeter _meter = new(job);
-    private readonly Contender _ours = new(servers.Millrace, job, load);
-    private readonly Contender _sharp = new(servers.Sharp, job, load) { IsSharp = true, Effort = job.SharpEffort };
-    private readonly Contender? _baseline = servers.Baseline is null ? null : new(servers.Baseline, job, load);
+    private readonly Contender? _baseline = baseline is null ? null : new(baseline, job, setup.Load);
 
-    /// <summary>The median ratio of the request rates, or null if sharp cannot do the conversion.</summary>
-    public double? Speedup => HasSharp ? Statistics.Ratio(_ours.PerSecond, _sharp.PerSecond) : null;
+    public CompareJob Job => job;
 
-    private bool HasSharp => job.Options.Sharp is not null;
+    public Contender Ours { get; } = new(millrace, job, setup.Load);
 
-    /// <summary>Returns the workload's row of the table.</summary>
-    public async Task<object[]> RunAsync(int rounds, int seconds, CancellationToken cancellationToken)
+    public Contender? Rival => rival;
+
+    public List<Contender> Contenders => [.. new[] { Ours, rival, _baseline }.OfType<Contender>()];
+
+    /// <summary>The median ratio of the request rates, or null without a rival.</summary>
+    public double? Speedup => rival is null ? null : Statistics.Ratio(Ours.PerSecond, rival.PerSecond);
+
+    /// <summary>The values of <see cref="BaselineColumns"/>, or none without a baseline.</summary>
+    public object[] BaselineCells { get; private set; } = [];
+
+    /// <summary>Compares the results, and records the timed rounds in the contenders.</summary>
+    public async Task<QualityComparison> RunAsync(CancellationToken cancellationToken)
     {
-        var ours = await _meter.MeasureDefaultsAsync(_ours, cancellationToken);
-        var results = HasSharp ? await CompareWithSharpAsync(ours, cancellationToken) : [Absent, Absent, Absent];
-        var baseline = _baseline is null ? null : await _meter.MeasureCurvesAsync(_baseline, cancellationToken);
-        await RunRoundsAsync(rounds, seconds, cancellationToken);
-        return
-        [
-            job.Name, job.Width, Statistics.Median(_ours.Cpu), (object?)Speedup ?? Absent,
-            ours.Average(point => point.Score), .. results,
-            .. baseline is null ? [] : (object[])
-                [Statistics.Ratio(_ours.Cpu, _baseline!.Cpu), CompareSizes(ours, baseline, point => point.Score)],
-        ];
+        var meter = new QualityMeter(job);
+        var ours = await meter.MeasureDefaultsAsync(Ours, cancellationToken);
+        var quality = await CompareWithRivalAsync(meter, ours, cancellationToken);
+        var before = _baseline is null ? null : await meter.MeasureCurvesAsync(_baseline, cancellationToken);
+        await RunRoundsAsync(cancellationToken);
+        if (before is not null)
+        {
+            BaselineCells =
+                [Statistics.Ratio(Ours.Cpu, _baseline!.Cpu), CompareSizes(ours, before, point => point.Score)];
+        }
+        return quality;
     }
 
     private static double CompareSizes(QualityPoint[] ours, QualityCurve[] theirs, Func<QualityPoint, double> equal) =>
         1 / Statistics.GeometricMean(ours.Zip(theirs, (point, curve) => curve.GetSizeRatio(equal, point)));
 
-    // Also gives sharp, for each image, the quality at which it reaches the score of Millrace's default.
-    private async Task<object[]> CompareWithSharpAsync(QualityPoint[] ours, CancellationToken cancellationToken)
+    // Also gives the rival, for each image, the quality at which it reaches Millrace's score.
+    private async Task<QualityComparison> CompareWithRivalAsync(
+        QualityMeter meter, QualityPoint[] ours, CancellationToken cancellationToken)
     {
+        var score = ours.Average(point => point.Score);
+        if (rival is null) return new(score);
         if (job.IsLossless)
         {
-            var results = await _meter.MeasureDefaultsAsync(_sharp, cancellationToken);
-            return [Statistics.GeometricMean(ours.Zip(results, (our, their) => our.Bytes / their.Bytes)), Absent,
-                Absent];
+            var results = await meter.MeasureDefaultsAsync(rival, cancellationToken);
+            return new(score, Statistics.GeometricMean(ours.Zip(results, (our, their) => our.Bytes / their.Bytes)));
         }
-        var theirs = await _meter.MeasureCurvesAsync(_sharp, cancellationToken);
+        var theirs = await meter.MeasureCurvesAsync(rival, cancellationToken);
         for (var photo = 0; photo < theirs.Length; photo++)
         {
             var quality = theirs[photo].Get(point => point.Quality, point => point.Score, ours[photo]);
-            _sharp.SetQuality(photo, quality);
+            rival.SetQuality(photo, quality);
         }
         var blocks =
             ours.Zip(theirs, (our, curve) => curve.Get(point => point.Blockiness, point => point.LogBytes, our));
-        return
-        [
-            CompareSizes(ours, theirs, point => point.Score), CompareSizes(ours, theirs, point => point.Psnr),
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{ours.Average(point => point.Blockiness):0.00}, {blocks.Average():0.00}"),
-        ];
+        return new(
+            score, CompareSizes(ours, theirs, point => point.Score), CompareSizes(ours, theirs, point => point.Psnr),
+            (ours.Average(point => point.Blockiness), blocks.Average()));
     }
 
     // Many short rounds spread changes in the machine's speed evenly over the servers. A round must fill every
     // connection, so slow conversions get fewer and longer rounds.
-    private async Task RunRoundsAsync(int rounds, int seconds, CancellationToken cancellationToken)
+    private async Task RunRoundsAsync(CancellationToken cancellationToken)
     {
-        var contenders = new[] { _ours, HasSharp ? _sharp : null, _baseline }.OfType<Contender>().ToList();
-        var least = (job.Concurrency + job.Photos.Count - 1) / job.Photos.Count;
+        var contenders = Contenders;
+        var least = ((job.Concurrency * job.RequestsPerClientMin) + job.Photos.Count - 1) / job.Photos.Count;
         foreach (var contender in contenders) await contender.RunAsync(least, cancellationToken);
         var rates = contenders.ConvertAll(one => one.PerSecond[0] / job.Photos.Count);
-        var passes = rates.ConvertAll(rate => Math.Max(least, (int)(rate * seconds)));
-        var affordable = (int)(rounds * seconds / rates.Average(rate => least / rate));
-        contenders.ForEach(one => one.PerSecond.Clear());
-        contenders.ForEach(one => one.Cpu.Clear());
-        for (var round = 0; round < Math.Min(rounds, Math.Max(RoundsMin, affordable)); round++)
+        var passes = rates.ConvertAll(rate => Math.Max(least, (int)(rate * setup.Seconds)));
+        var affordable = (int)(setup.Rounds * setup.Seconds / rates.Average(rate => least / rate));
+        contenders.ForEach(one => one.Reset());
+        for (var round = 0; round < Math.Min(setup.Rounds, Math.Max(RoundsMin, affordable)); round++)
         {
             foreach (var (one, count) in contenders.Zip(passes)) await one.RunAsync(count, cancellationToken);
         }

@@ -9,6 +9,7 @@ namespace Millrace.Bench.Comparison;
 internal sealed class LinearImage(int width, int height, float[] samples)
 {
     private const float Bias = 0.0037930733f;
+    private const int ScoredSideMin = 128;
 
     private static readonly double[] Backdrop = [128, 128, 128];
 
@@ -24,11 +25,16 @@ internal sealed class LinearImage(int width, int height, float[] samples)
 
     public float[] Luma => field ??= ToLuma();
 
-    /// <summary>Decodes a file, and composites any transparency onto gray.</summary>
+    /// <summary>
+    /// Decodes a file, and composites any transparency onto gray. An image that is too small to score is tiled.
+    /// </summary>
     public static LinearImage Decode(byte[] file)
     {
         using var light = Open(file);
-        return new(light.Width, light.Height, light.WriteToMemory<float>());
+        using var tiled = light.Replicate(CountTiles(light.Width), CountTiles(light.Height));
+        return new(tiled.Width, tiled.Height, tiled.WriteToMemory<float>());
+
+        static int CountTiles(int side) => (ScoredSideMin + side - 1) / side;
     }
 
     /// <summary>Creates the ideal 8-bit result: a Lanczos 3 reduction of the full image in linear light.</summary>

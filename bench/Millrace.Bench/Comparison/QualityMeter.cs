@@ -9,9 +9,9 @@ internal sealed class QualityMeter(CompareJob job)
     // reference for an edited image.
     private readonly ConcurrentDictionary<(int, PixelSize, Contender?), Lazy<Task<LinearImage>>> _references = new();
 
-    /// <summary>Returns the result for each image at the server's default quality.</summary>
+    /// <summary>Returns the result for each image at the workload's quality.</summary>
     public Task<QualityPoint[]> MeasureDefaultsAsync(Contender contender, CancellationToken cancellationToken) =>
-        MeasureAllAsync(contender, [0], cancellationToken);
+        MeasureAllAsync(contender, [job.Quality], cancellationToken);
 
     public async Task<QualityCurve[]> MeasureCurvesAsync(Contender contender, CancellationToken cancellationToken)
     {

@@ -50,7 +50,7 @@ internal static class SweepCommand
         await using var sharp = await RunningServer.SharpAsync(paths, cancellationToken);
         foreach (var contender in CreateContenders(new("Warm-up", [generator.Logo], 16, "jpeg")))
             await contender.RunAsync(WarmUpPasses, cancellationToken);
-        var rows = new List<(double Speedup, object[] Cells)>();
+        var rows = new List<(string Name, double Speedup, object[] Cells)>();
         foreach (var job in Enumerable.Range(0, count).Select(generator.Create))
         {
             var contenders = CreateContenders(job);
@@ -58,11 +58,11 @@ internal static class SweepCommand
             var (theirs, theirSize) = await MeasureAsync(contenders[1], cancellationToken);
             var request = $"w:{job.Width}/f:{job.Format}{job.Options.Millrace.Split("/wmu:")[0]}";
             if (size != theirSize) size += $" (sharp: {theirSize})";
-            rows.Add((theirs / ours, [theirs / ours, ours, theirs, job.Name, request, size]));
+            rows.Add((job.Name, theirs / ours, [theirs / ours, ours, theirs, job.Name, request, size]));
         }
         new Table("Speed vs. sharp", "CPU time, ms", "sharp's, ms", "Source", "Request", "Result").PrintHeader();
-        foreach (var (_, cells) in rows.OrderBy(row => row.Speedup)) Table.PrintRow(cells);
-        CompareCommand.PrintSummary(rows.ConvertAll(row => row.Speedup));
+        foreach (var (_, _, cells) in rows.OrderBy(row => row.Speedup)) Table.PrintRow(cells);
+        ComparisonTable.PrintSummary("sharp", rows.ConvertAll(row => (row.Name, row.Speedup)));
 
         Contender[] CreateContenders(CompareJob job) =>
             [new(millrace, job, load), new(sharp, job, load) { IsSharp = true, Effort = job.SharpEffort }];

@@ -38,6 +38,16 @@ internal sealed class RunningServer(string name, ProcessStartInfo start, Uri add
         port => [paths.SharpServer, $"{port}", "true", "2", "1", "true", paths.Images],
         "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
 
+    /// <summary>Starts imgproxy or <c>millrace imgproxy</c>, which environment variables configure.</summary>
+    /// <param name="command">The program and its arguments.</param>
+    public static Task<RunningServer> ImgproxyAsync(
+        string name, string[] command, Dictionary<string, string> variables, CancellationToken cancellationToken) =>
+        StartAsync(
+            name, "env",
+            port =>
+                [$"IMGPROXY_BIND=127.0.0.1:{port}", .. variables.Select(one => $"{one.Key}={one.Value}"), .. command],
+            "/", Directory.CreateTempSubdirectory("millrace-bench-"), cancellationToken);
+
     /// <summary>Starts nginx to serve the given static files. It answers an upload like a GET request.</summary>
     /// <remarks>A query such as <c>expires=1h</c> sets the lifetime of the response.</remarks>
     public static Task<RunningServer> NginxAsync(
