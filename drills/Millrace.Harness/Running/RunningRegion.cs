@@ -135,7 +135,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     }
 
     // Starts the processes concurrently. If one fails to start, the others are stopped.
-    private async Task<IReadOnlyList<RoleProcess>> StartAllAsync(
+    private static async Task<IReadOnlyList<RoleProcess>> StartAllAsync(
         int count, Func<int, RoleStart> make, CancellationToken cancellationToken)
     {
         var starts = Enumerable.Range(1, count).Select(make).ToList();
@@ -285,6 +285,6 @@ internal sealed class RunningRegion : IAsyncDisposable
 
     private static string Text(Uri address) => address.AbsoluteUri.TrimEnd('/');
 
-    private Uri FreeAddress(EngineHost host) =>
+    private static Uri FreeAddress(EngineHost host) =>
         new(string.Create(CultureInfo.InvariantCulture, $"http://{host.Address}:{FreePort.Take()}"));
 }

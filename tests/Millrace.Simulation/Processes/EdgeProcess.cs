@@ -3,7 +3,6 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Dispatch.State;
 using Millrace.Imaging.Conversions;

@@ -16,7 +16,11 @@ public sealed class ActivityTests(ConsoleFixture console)
     public async Task Job_AppearsWithItsResultDeliveryAndUsage()
     {
         using var messages = new SemaphoreSlim(0);
-        await using var receiver = await StubServer.StartAsync(_ => Task.FromResult(messages.Release()));
+        await using var receiver = await StubServer.StartAsync(_ =>
+        {
+            messages.Release();
+            return Task.CompletedTask;
+        });
         var server = await console.GetServerAsync();
         var tenant = await server.CreateTenantAsync("Activity");
         using var client = server.CreateClient(tenant.Key);

@@ -52,7 +52,7 @@ internal sealed class JobConversion(
     {
         var transforms = job.Record.Transforms;
         var made = new TransformOutcome?[transforms.Count];
-        Transform?[] left = [.. transforms.Select(each => TransformParser.Parse(each.Transform).Value?.Transform)];
+        Transform?[] left = [.. transforms.Select(each => ParseTransform(each.Transform))];
         for (var number = 0; number < made.Length; number++)
         {
             if (made[number] is not null) continue;
@@ -77,6 +77,8 @@ internal sealed class JobConversion(
         }
         return new JobAttemptResult(made!, null, "");
     }
+
+    private static Transform? ParseTransform(string text) => TransformParser.Parse(text).Value?.Transform;
 
     /// <summary>
     /// Returns the indexes of the other transforms that can use the same decoded image as this transform and do not

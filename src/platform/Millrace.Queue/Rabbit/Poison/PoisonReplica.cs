@@ -97,9 +97,8 @@ internal sealed class PoisonReplica(PoisonRules rules)
             var lost = FindLostEvents(now - rules.EventLifetime);
             _history = new(_history.Where(poisonEvent => _stored.HasApplied(poisonEvent.EventId)));
             var pending = new OrderedDictionary<Guid, PendingEvent>();
-            foreach (var poisonEvent in lost)
-                pending[poisonEvent.EventId] =
-                    new(poisonEvent, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            foreach (var each in lost)
+                pending[each.EventId] = new(each, new(TaskCreationOptions.RunContinuationsAsynchronously));
             foreach (var (id, local) in _pending) pending[id] = local;
             (_pending, _isCaughtUp) = (pending, true);
             SetKnown(_pending.Values.Aggregate(_stored, (state, next) => state.Apply(next.Event)));
