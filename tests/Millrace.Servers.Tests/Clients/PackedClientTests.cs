@@ -9,7 +9,7 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
 {
     private const string DotnetScript = """
         cp "$REPOSITORY/tests/Millrace.Servers.Tests/Clients/Scenarios.cs" .
-        echo 'await Millrace.Tests.Clients.Scenarios.RunAsync();' > Program.cs
+        echo 'await Millrace.Servers.Tests.Clients.Scenarios.RunAsync();' > Program.cs
         echo '<Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
             <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework>
