@@ -20,9 +20,9 @@ internal static class Resampling
         if ((width, height) == (image.Width, image.Height)) return image;
         if (!image.HasAlpha()) return Scale(image, width, height, kernel);
 
-        if (image is { Bands: RgbaScaler.PixelBytes, Format: Enums.BandFormat.Uchar } && kernel == Enums.Kernel.Lanczos3
+        if (image is { Bands: PixelScaler.PixelBytes, Format: Enums.BandFormat.Uchar } && kernel == Enums.Kernel.Lanczos3
             && (long)width * height <= Route.PixelsMax
-            && RgbaScaler.Supports((image.Width, image.Height), (width, height)))
+            && PixelScaler.Supports((image.Width, image.Height), (width, height)))
         {
             return ReduceRgba(image, width, height, png);
         }
@@ -51,7 +51,7 @@ internal static class Resampling
     // libvips needs several passes over floating-point pixels for this, which takes eight times as long.
     private static Image ReduceRgba(Image image, int width, int height, PngSource? png)
     {
-        using var scaler = new RgbaScaler((image.Width, image.Height), (width, height));
+        using var scaler = new PixelScaler((image.Width, image.Height), (width, height));
         if (png is null) ImageRows.Read(image, scaler.AddRow);
         else if (!png.ReadRows(Add)) return ReduceRgba(image, width, height, png: null);
         using var pixels = Image.NewFromMemoryCopy(scaler.Pixels, width, height, image.Bands, image.Format);

@@ -9,7 +9,7 @@ namespace Millrace.Jpeg.Planes;
 /// Downscales 8-bit RGBA pixels row by row with the Lanczos 3 filter. Colors are weighted by their alpha, so that the
 /// color of transparent pixels does not bleed into their neighbors.
 /// </summary>
-public sealed class RgbaScaler : IDisposable
+public sealed class PixelScaler : IDisposable
 {
     public const int PixelBytes = 4;
 
@@ -25,7 +25,7 @@ public sealed class RgbaScaler : IDisposable
     private int _rowsOut;
 
     /// <summary>Creates a scaler for sizes that <see cref="Supports"/> accepts.</summary>
-    public RgbaScaler((int Width, int Height) from, (int Width, int Height) to)
+    public PixelScaler((int Width, int Height) from, (int Width, int Height) to)
     {
         _across = new(..from.Width, side: 1, origin: 0, (double)from.Width / to.Width, to.Width);
         _down = new(..from.Height, side: 1, origin: 0, (double)from.Height / to.Height, to.Height);
