@@ -54,6 +54,20 @@ internal sealed class FilterTaps
         IsCopy = reach == 0 && side == 1 && End(length - 1) - First(0) == length;
     }
 
+    /// <summary>Creates a filter that does not scale, from an odd number of weights.</summary>
+    public FilterTaps(int length, float[] curve)
+    {
+        var (reach, factor, window) = (curve.Length / 2, 1 / curve.Sum(), new float[curve.Length]);
+        _stride = curve.Length;
+        (_ranges, _weights) = (new (int, int)[length], new float[(length * _stride) + SideMax]);
+        for (var i = 0; i < length; i++)
+        {
+            curve.CopyTo(window, 0);
+            var samples = FoldEdges(window, reach - i, i + reach - (length - 1));
+            Transform(i, samples, Math.Max(0, i - reach), factor, Cosines[0]);
+        }
+    }
+
     /// <summary>The number of output samples.</summary>
     public int Length => _ranges.Length;
 

@@ -31,9 +31,14 @@ internal static class Packing
 
     /// <summary>Converts the first eight bytes to floats.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Vector256<float> ToFloats(ReadOnlySpan<byte> bytes)
+    public static Vector256<float> ToFloats(ReadOnlySpan<byte> bytes) =>
+        ToFloats(BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+
+    /// <summary>Converts eight bytes to floats, starting with the lowest.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector256<float> ToFloats(ulong bytes)
     {
-        var eight = Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(bytes)).AsByte();
+        var eight = Vector128.CreateScalar(bytes).AsByte();
         return Avx2.IsSupported
             ? Vector256.ConvertToSingle(Avx2.ConvertToVector256Int32(eight))
             : ToFloats(Vector128.WidenLower(eight).AsInt16());

@@ -34,7 +34,7 @@ internal static class ConverterMemory
     // Bytes per pixel for a decoder outside libvips: its own pixel buffer plus the copy that is passed to libvips.
     private const int Foreign = 12;
 
-    private const int TrimThresholdBytes = 4 * 1024 * 1024;
+    private const int TrimThresholdBytes = 8 * 1024 * 1024;
     private const int TrimThresholdPixels = 8_000_000;
 
     /// <summary>Estimates the bytes needed by a raster decoder outside libvips, or returns 0 for libvips.</summary>

@@ -19,10 +19,16 @@ internal static class Effects
     {
         // Premultiplied values need floating point, which is several times slower.
         var hadAlpha = RemoveUnusedAlpha(picture);
-        picture.ApplyToFrames(image => sigma > ExactSigmaMax
-            ? Blurring.BlurCoarsely(image, sigma, image.Width, image.Height)
-            : WithPremultipliedAlpha(image, x => GaussianBlur.Apply(x, sigma)));
+        var isSmall = IsSmall(picture);
+        picture.ApplyToFrames(BlurFrame);
         if (hadAlpha) picture.Apply(Colors.WithAlpha);
+
+        Image BlurFrame(Image image)
+        {
+            if (sigma > ExactSigmaMax) return Blurring.BlurCoarsely(image, sigma, image.Width, image.Height);
+            if (isSmall && GaussianBlur.ApplyToRgba(image, sigma) is { } blurred) return blurred;
+            return WithPremultipliedAlpha(image, x => GaussianBlur.Apply(x, sigma));
+        }
     }
 
     public static void Pixelate(WorkingImage picture, int side) =>
@@ -51,10 +57,13 @@ internal static class Effects
         return joined.Copy(interpretation: image.Interpretation);
     }
 
+    private static bool IsSmall(WorkingImage picture) =>
+        (long)picture.Width * picture.Height * picture.Frames <= Route.PixelsMax;
+
     // Screenshots and GIF files often have an alpha channel that is opaque everywhere.
     private static bool RemoveUnusedAlpha(WorkingImage picture)
     {
-        if (!picture.HasAlpha || (long)picture.Width * picture.Height * picture.Frames > Route.PixelsMax) return false;
+        if (!picture.HasAlpha || !IsSmall(picture)) return false;
         picture.Materialize();
         using var alpha = picture.Image.ExtractBand(picture.Image.Bands - 1);
         if (alpha.Format != Enums.BandFormat.Uchar || alpha.Min() < byte.MaxValue) return false;

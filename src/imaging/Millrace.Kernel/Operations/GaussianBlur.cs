@@ -1,4 +1,6 @@
 using System.Numerics;
+using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Operations;
@@ -19,9 +21,28 @@ internal static class GaussianBlur
     public static Image Apply(Image image, double sigma)
     {
         if (image.Format != Enums.BandFormat.Uchar || sigma < SigmaMin) return image.Gaussblur(sigma);
-        using var curve = Image.Gaussmat(sigma, AmplitudeMin, separable: true, precision: Enums.Precision.Integer);
-        using var mask = CreateMask(curve.WriteToMemory<double>());
+        using var mask = CreateMask(GetCurve(sigma));
         return image.Convsep(mask, precision: Enums.Precision.Integer);
+    }
+
+    /// <summary>
+    /// Evaluates and blurs an 8-bit RGBA image with premultiplied alpha, several times as fast as libvips. Returns null
+    /// for other images.
+    /// </summary>
+    public static Image? ApplyToRgba(Image image, double sigma)
+    {
+        if (image is not { Bands: 4, Format: Enums.BandFormat.Uchar } || sigma < SigmaMin) return null;
+        var (width, height) = (image.Width, image.Height);
+        using var filter = PixelScaler.CreateBlur(width, height, Array.ConvertAll(GetCurve(sigma), one => (float)one));
+        if (filter is null) return null;
+        ImageRows.Read(image, filter.AddRow);
+        return ImageRows.Replace(image, filter.Pixels, width, height);
+    }
+
+    private static double[] GetCurve(double sigma)
+    {
+        using var curve = Image.Gaussmat(sigma, AmplitudeMin, separable: true, precision: Enums.Precision.Integer);
+        return curve.WriteToMemory<double>();
     }
 
     private static Image CreateMask(double[] curve)

@@ -12,20 +12,13 @@ namespace Millrace.Kernel.Operations;
 internal static class Resampling
 {
     /// <summary>Resizes an image. Returns the same instance if it already has the given dimensions.</summary>
-    /// <param name="png">The file of an unchanged image, if Millrace's faster PNG decoder can read it.</param>
-    public static Image Resize(
-        Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3, PngSource? png = null)
+    public static Image Resize(Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3)
     {
         var kernel = ToVipsKernel(interpolation);
         if ((width, height) == (image.Width, image.Height)) return image;
         if (!image.HasAlpha()) return Scale(image, width, height, kernel);
-
-        if (image is { Bands: PixelScaler.PixelBytes, Format: Enums.BandFormat.Uchar } && kernel == Enums.Kernel.Lanczos3
-            && (long)width * height <= Route.PixelsMax
-            && PixelScaler.Supports((image.Width, image.Height), (width, height)))
-        {
-            return ReduceRgba(image, width, height, png);
-        }
+        // libvips needs several passes over floating-point pixels, which takes eight times as long.
+        if (Reduce(image, width, height, interpolation, png: null) is { } reduced) return reduced;
 
         // Premultiply so that the color of transparent pixels does not bleed into their neighbors.
         using var premultiplied = image.Premultiply();
@@ -35,6 +28,11 @@ internal static class Resampling
         using var rounded = straight.Rint();
         return rounded.Cast(image.Format);
     }
+
+    /// <summary>Resizes the unchanged image of a PNG. The result does not depend on the decoder.</summary>
+    /// <param name="png">The file, if Millrace's faster decoder can read it.</param>
+    public static Image ResizePng(Image image, int width, int height, Interpolation interpolation, PngSource? png) =>
+        Reduce(image, width, height, interpolation, png) ?? Resize(image, width, height, interpolation);
 
     /// <summary>Applies an affine transformation to an opaque or premultiplied image.</summary>
     /// <param name="interpolator">The name of a libvips interpolator.</param>
@@ -48,16 +46,17 @@ internal static class Resampling
             odx: shift.X, ody: shift.Y, premultiplied: true);
     }
 
-    // libvips needs several passes over floating-point pixels for this, which takes eight times as long.
-    private static Image ReduceRgba(Image image, int width, int height, PngSource? png)
+    // Returns null if libvips must resize the image.
+    private static Image? Reduce(Image image, int width, int height, Interpolation interpolation, PngSource? png)
     {
-        using var scaler = new PixelScaler((image.Width, image.Height), (width, height));
+        if (image is not { Bands: 3 or 4, Format: Enums.BandFormat.Uchar } || interpolation != Interpolation.Lanczos3)
+            return null;
+        if ((width, height) == (image.Width, image.Height) || (long)width * height > Route.PixelsMax) return null;
+        using var scaler = PixelScaler.Create((image.Width, image.Height), (width, height), image.Bands);
+        if (scaler is null) return null;
         if (png is null) ImageRows.Read(image, scaler.AddRow);
-        else if (!png.ReadRows(Add)) return ReduceRgba(image, width, height, png: null);
-        using var pixels = Image.NewFromMemoryCopy(scaler.Pixels, width, height, image.Bands, image.Format);
-        // The result gets the metadata of the source image, whose pixels are covered and therefore not read again.
-        using var header = image.ExtractArea(0, 0, width, height);
-        return header.Insert(pixels, 0, 0);
+        else if (!png.ReadRows(Add)) return Reduce(image, width, height, interpolation, png: null);
+        return ImageRows.Replace(image, scaler.Pixels, width, height);
 
         bool Add(ReadOnlySpan<byte> row)
         {

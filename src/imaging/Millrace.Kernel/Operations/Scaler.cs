@@ -116,14 +116,18 @@ internal static class Scaler
     private static void ResizeStill(
         WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation)
     {
-        var png = OpenRgbaPng(source);
-        picture.Apply(image => Resampling.Resize(image, width, height, interpolation, png));
+        var isPng = source.Header.Format == ImageFormat.Png;
+        var png = isPng ? OpenPng(source) : null;
+        picture.Apply(image => isPng
+            ? Resampling.ResizePng(image, width, height, interpolation, png)
+            : Resampling.Resize(image, width, height, interpolation));
         if (png is { IsDecoded: true }) source.MarkAsRead();
     }
 
-    private static PngSource? OpenRgbaPng(SourceImage source) =>
-        source is { Header.Format: ImageFormat.Png, HasAlpha: true, File: { } file }
-        && PngSource.Open(file, source.Header) is { PixelBytes: 4 } png ? png : null;
+    private static PngSource? OpenPng(SourceImage source) =>
+        source.File is { } file && PngSource.Open(file, source.Header) is { } png && png.PixelBytes == source.PixelBytes
+            ? png
+            : null;
 
     private static Image ResizeToMemory(Image frame, int width, int height, Interpolation interpolation)
     {
