@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using NetVips;
 
@@ -33,11 +34,21 @@ internal static class Colors
     public static Image ToSrgb(Image image)
     {
         if (GetHdrCoding(image) is { } coding) return ToneMapping.Apply(image, coding, Enums.Interpretation.Srgb);
-        using var converted = image.IccTransform(
-            SrgbProfile, intent: Enums.Intent.Relative, blackPointCompensation: true, embedded: true,
-            inputProfile: image.Interpretation == Enums.Interpretation.Cmyk ? "cmyk" : null);
+        if (image is { Interpretation: Enums.Interpretation.Cmyk, Bands: 4, Format: Enums.BandFormat.Uchar }
+            && (long)image.Width * image.Height <= Route.PixelsMax)
+        {
+            return InkTable.Convert(image);
+        }
+        using var converted = ApplyProfile(image, depth: null);
         return converted.Format == Enums.BandFormat.Uchar ? converted.Copy() : ToEightBits(converted);
     }
+
+    /// <summary>Converts to 16-bit sRGB with libvips, so that the conversion can be measured.</summary>
+    public static Image ToDeepSrgb(Image image) => ApplyProfile(image, depth: 16);
+
+    private static Image ApplyProfile(Image image, int? depth) => image.IccTransform(
+        SrgbProfile, intent: Enums.Intent.Relative, blackPointCompensation: true, embedded: true,
+        inputProfile: image.Interpretation == Enums.Interpretation.Cmyk ? "cmyk" : null, depth: depth);
 
     /// <summary>Converts planes to sRGB. A profile that is empty or does not match their channels is ignored.</summary>
     public static void ToSrgb(WorkingImage picture, ReadOnlyMemory<byte> profile)

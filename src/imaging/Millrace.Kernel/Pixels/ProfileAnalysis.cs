@@ -32,7 +32,7 @@ internal sealed class ProfileAnalysis
             AreClose([.. samples.SelectMany(one => Enumerable.Repeat(one, repeats))], converted, SrgbDifferenceMax);
         _matrix = new(() =>
         {
-            var matrix = isGray ? null : ColorMatrix.Measure(colors => Convert(colors, ToSixteenBits));
+            var matrix = isGray ? null : ColorMatrix.Measure(colors => Convert(colors, Colors.ToDeepSrgb));
             matrix?.Apply(samples);
             return matrix is not null && AreClose(samples, converted, MatrixDifferenceMax) ? matrix : null;
         });
@@ -58,9 +58,6 @@ internal sealed class ProfileAnalysis
         Recent.Insert(0, found);
         return found;
     }
-
-    private static Image ToSixteenBits(Image image) => image.IccTransform(
-        Colors.SrgbProfile, intent: Enums.Intent.Relative, blackPointCompensation: true, embedded: true, depth: 16);
 
     private static bool AreClose(byte[] one, byte[] other, int differenceMax) =>
         one.Zip(other).All(pair => Math.Abs(pair.First - pair.Second) <= differenceMax);
