@@ -1,3 +1,4 @@
+using System.Text;
 using ImageMagick;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
@@ -95,6 +96,45 @@ public sealed class PngFilterTests(Kernels kernels)
         var result = await kernels.ConvertAsync(graphic.Encode(MagickFormat.Png24), "");
 
         Assert.InRange(result.Bytes.Length, 1, 0.8 * Recompress(result.Bytes));
+    }
+
+    [Theory]
+    [InlineData(true, 1.3)]
+    [InlineData(false, 1.1)]
+    public async Task Convert_FlatImageOrGradient_HasThePixelsAndAboutTheSizeOfTheSameEffort(bool isFlat, double ratio)
+    {
+        var drawing = Encoding.UTF8.GetBytes(
+            $"""
+            <svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 24 24'><linearGradient id='a' y2='1'>
+            <stop stop-color='#147'/><stop offset='1' stop-color='#fc8'/></linearGradient>
+            <radialGradient id='b'><stop stop-color='#fff9'/><stop offset='1' stop-color='#fff0'/></radialGradient>
+            <circle cx='12' cy='12' r='9' fill='#2a5'/><g opacity='{(isFlat ? 0 : 1)}'>
+            <rect width='24' height='24' fill='url(#a)'/><rect width='24' height='24' fill='url(#b)'/></g></svg>
+            """);
+
+        var result = await kernels.ConvertAsync(drawing, "width=701&format=png&palette=false");
+
+        var expected = await kernels.ConvertAsync(drawing, "width=701&format=png&palette=false&effort=6");
+        Assert.True(Raster.From(expected.Bytes).Rgba.AsSpan().SequenceEqual(Raster.From(result.Bytes).Rgba));
+        Assert.NotEqual(expected.Bytes.Length, result.Bytes.Length);
+        Assert.InRange(result.Bytes.Length, 1, ratio * expected.Bytes.Length);
+    }
+
+    [Theory]
+    [InlineData(256, MagickFormat.Png24, 3)]
+    [InlineData(257, MagickFormat.Png24, 2)]
+    [InlineData(256, MagickFormat.Png32, 3)]
+    [InlineData(257, MagickFormat.Png32, 6)]
+    public async Task Convert_SinglePixelsBetweenRuns_CountsEachColor(int colors, MagickFormat format, byte colorType)
+    {
+        // Each row has a color of its own in another column.
+        var background = format == MagickFormat.Png32 ? ColorAssert.Clear : ColorAssert.Black;
+        var picture = Raster.Paint(260, colors - 1, (x, y) => x == y ? new(0, (byte)y, 9) : background);
+
+        var result = await kernels.ConvertAsync(picture.Encode(format), "flip=horizontal");
+
+        Assert.Equal(colorType, result.Bytes[25]);
+        Assert.Equal(Raster.Paint(260, colors - 1, (x, y) => picture[259 - x, y]).Rgba, Raster.From(result.Bytes).Rgba);
     }
 
     private static int Recompress(byte[] png)

@@ -16,10 +16,11 @@ internal static class PlainPng
 {
     private static readonly RowFilter[] Unfiltered = [new(0, Filter<PngRows.Zero>)];
 
+    private static readonly RowFilter[] FlatFilters = [new(1, Filter<PngRows.Left>), new(2, Filter<PngRows.Up>)];
+
     private static readonly RowFilter[] PhotoFilters = [new(4, Filter<PngRows.Paeth>), new(3, Filter<PngRows.Average>)];
 
-    private static readonly RowFilter[] AllFilters =
-        [.. Unfiltered, new(1, Filter<PngRows.Left>), new(2, Filter<PngRows.Up>), .. PhotoFilters];
+    private static readonly RowFilter[] AllFilters = [.. Unfiltered, .. FlatFilters, .. PhotoFilters];
 
     /// <summary>
     /// Encodes a photograph. Its filtered rows have almost no repetitions except runs, so searching only for runs gives
@@ -27,6 +28,13 @@ internal static class PlainPng
     /// </summary>
     public static byte[] EncodePhoto(Image image) =>
         Encode(image, PhotoFilters, new() { CompressionStrategy = ZLibCompressionStrategy.RunLengthEncoding });
+
+    /// <summary>
+    /// Encodes an image that consists almost entirely of runs. The strategy selects zlib-ng, which skips them five
+    /// times as fast as libdeflate.
+    /// </summary>
+    public static byte[] EncodeFlat(Image image) => Encode(
+        image, FlatFilters, new() { CompressionLevel = 4, CompressionStrategy = ZLibCompressionStrategy.Filtered });
 
     /// <param name="level">The compression level, from 1 to 9.</param>
     public static byte[] Encode(Image image, bool isFiltered, int level) =>
@@ -39,14 +47,15 @@ internal static class PlainPng
         var (width, height, bands) = (image.Width, image.Height, image.Bands);
         using var png = new PngWriter(
             width, height, 1, 8, new() { Palette = colors }, new() { CompressionLevel = level });
-        var (indices, index) = (new byte[width], 0);
+        var (indices, recent) = (new byte[width], new byte[PngPalette.CacheSlots]);
         ImageRows.Read(image, row =>
         {
             for (var x = 0; x < width; x++)
             {
                 var color = PngPalette.ReadColor(row, x * bands, bands);
-                if (color != colors[index]) index = colors.AsSpan().IndexOf(color);
-                indices[x] = (byte)index;
+                ref var index = ref recent[PngPalette.GetSlot(color)];
+                if (color != colors[index]) index = (byte)colors.AsSpan().IndexOf(color);
+                indices[x] = index;
             }
             png.Add(indices);
         });
@@ -96,6 +105,8 @@ internal static class PlainPng
     private static Vector128<byte> Predict<T>(Vector128<byte> left, Vector128<byte> top, Vector128<byte> corner)
         where T : PngRows.IPredictor
     {
+        if (typeof(T) == typeof(PngRows.Left)) return left;
+        if (typeof(T) == typeof(PngRows.Up)) return top;
         var (a, b, c) = (Vector128.Widen(left), Vector128.Widen(top), Vector128.Widen(corner));
         return Vector128.Narrow(
             T.Predict(a.Lower.AsInt16(), b.Lower.AsInt16(), c.Lower.AsInt16()),

@@ -16,33 +16,46 @@ internal static class PngFilters
     // A sample lacks the repetitions between distant rows, which favor unfiltered data. Filters must win clearly.
     private const double SampleRatioMax = 0.93;
 
+    // If the sample shrinks by this much, the unfiltered image is not tried.
+    private const double CertainRatioMax = 0.87;
+
+    // A large image that compresses this well takes long to encode, and only a few kilobytes are at stake.
+    private const double FlatBytesPerSampleMax = 0.02;
+    private const int FlatPixelsMin = 200_000;
+
     // Photographs do not compress this well. Alpha is not counted, because it is mostly flat.
     private const double GraphicBytesPerSampleMax = 0.25;
 
     /// <summary>Encodes an image with the filter setting that is expected to give the smaller file.</summary>
     /// <param name="image">An image in memory.</param>
     /// <param name="encode">Encodes an image with the given filters, with or without its metadata.</param>
-    /// <param name="encodePhoto">Encodes the image with filters.</param>
+    /// <param name="encodeQuickly">Encodes the image with filters and a shortcut, or returns null.</param>
     public static byte[] Encode(
-        Image image, Func<Image, Enums.ForeignPngFilter, bool, byte[]> encode, Func<byte[]> encodePhoto)
+        Image image, Func<Image, Enums.ForeignPngFilter, bool, byte[]> encode,
+        Func<PngContent, byte[]?> encodeQuickly)
     {
         var rows = Math.Max(StripRowsMin, image.Height / RowsPerSampledRow / Strips);
         if (image.Height > 2 * rows * Strips)
         {
             using var sample = Sample(image, rows);
-            var size = encode(sample, Enums.ForeignPngFilter.All, false).Length;
-            if (size >= SampleRatioMax * encode(sample, Enums.ForeignPngFilter.None, false).Length)
-                return encode(image, Enums.ForeignPngFilter.None, true);
-            if (IsPhoto(sample, size)) return encodePhoto();
+            double size = encode(sample, Enums.ForeignPngFilter.All, false).Length;
+            var density = size / sample.Width / sample.Height / (image.Bands - (image.HasAlpha() ? 1 : 0));
+            if (density < FlatBytesPerSampleMax && (long)image.Width * image.Height >= FlatPixelsMin
+                && encodeQuickly(PngContent.Flat) is { } flat)
+            {
+                return flat;
+            }
+            var ratio = size / encode(sample, Enums.ForeignPngFilter.None, false).Length;
+            if (ratio >= SampleRatioMax) return encode(image, Enums.ForeignPngFilter.None, true);
+            var content = density > GraphicBytesPerSampleMax ? PngContent.Photo : PngContent.Gradient;
+            if (content == PngContent.Photo || ratio < CertainRatioMax)
+                return encodeQuickly(content) ?? encode(image, Enums.ForeignPngFilter.All, true);
         }
-        // A sample is reliable only for a photograph. Graphics are encoded both ways, so that they never grow.
+        // Other graphics are encoded both ways, so that they never grow.
         var filtered = encode(image, Enums.ForeignPngFilter.All, true);
         var plain = encode(image, Enums.ForeignPngFilter.None, true);
         return filtered.Length < plain.Length ? filtered : plain;
     }
-
-    private static bool IsPhoto(Image image, int bytes) =>
-        bytes > GraphicBytesPerSampleMax * image.Width * image.Height * (image.Bands - (image.HasAlpha() ? 1 : 0));
 
     // Copies evenly spaced horizontal strips. Joining them with libvips takes longer than encoding an icon.
     private static Image Sample(Image image, int rows)
@@ -55,4 +68,12 @@ internal static class PngFilters
             CollectionsMarshal.AsSpan(strips), image.Width, Strips * rows, image.Bands, image.Format);
         return sample.Copy(interpretation: image.Interpretation);
     }
+}
+
+/// <summary>The kinds of image for which a faster compression costs few bytes.</summary>
+internal enum PngContent
+{
+    Photo,
+    Gradient,
+    Flat,
 }

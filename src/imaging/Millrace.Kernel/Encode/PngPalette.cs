@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
 using NetVips;
 
 namespace Millrace.Kernel.Encode;
@@ -12,9 +13,13 @@ namespace Millrace.Kernel.Encode;
 /// </summary>
 internal static class PngPalette
 {
+    public const int CacheSlots = 4096;
+
     private const int PaletteMax = 256;
     private const int ScaledMax = 16 * PaletteMax;
-    private const int RowsPerBatch = 16;
+
+    // A run of one color is skipped if it includes a multiple of this offset, where RGB and RGBA pixels both start.
+    private const int RunCheckBytes = 96;
 
     /// <param name="image">An 8-bit image in memory.</param>
     /// <param name="use">The palette mode of the transform.</param>
@@ -40,29 +45,28 @@ internal static class PngPalette
         ? BinaryPrimitives.ReadUInt32LittleEndian(pixels[at..])
         : 0xFF00_0000 | (uint)(pixels[at] | (pixels[at + 1] << 8) | (pixels[at + 2] << 16));
 
-    // Returns null if there are too many colors. Reads a few rows at a time so that a photograph is ruled out early.
+    /// <summary>Returns the place of a color in a cache with <see cref="CacheSlots"/> entries.</summary>
+    public static int GetSlot(uint color) => (int)(color * 0x9E37_79B1 / ((uint.MaxValue / CacheSlots) + 1));
+
+    // Returns null if there are too many colors, which rules out a photograph after a few rows.
     private static HashSet<uint>? Count(Image image, int colorsMax)
     {
-        var colors = new HashSet<uint>();
-        using var region = Region.New(image);
-        for (var top = 0; top < image.Height; top += RowsPerBatch)
-        {
-            var pixels = region.Fetch(0, top, image.Width, Math.Min(RowsPerBatch, image.Height - top));
-            if (!Add(colors, pixels, image.Bands, colorsMax)) return null;
-        }
-        return colors;
+        var (colors, bands) = (new HashSet<uint>(), image.Bands);
+        // A cache of the set. At first, no slot holds a color that belongs there.
+        var seen = new uint[CacheSlots];
+        seen[GetSlot(0)] = 1;
+        return ImageRows.ReadWhile(image, row => Add(colors, seen, row, bands) <= colorsMax) ? colors : null;
     }
 
-    private static bool Add(HashSet<uint> colors, ReadOnlySpan<byte> pixels, int bands, int colorsMax)
+    private static int Add(HashSet<uint> colors, uint[] seen, ReadOnlySpan<byte> row, int bands)
     {
-        var last = 0u;
-        for (var at = 0; at < pixels.Length; at += bands)
+        for (var at = 0; at < row.Length; at += bands)
         {
-            var color = ReadColor(pixels, at, bands);
-            if (at > 0 && color == last) continue;
-            last = color;
-            if (colors.Add(color) && colors.Count > colorsMax) return false;
+            var color = ReadColor(row, at, bands);
+            if (seen[GetSlot(color)] != color) colors.Add(color);
+            seen[GetSlot(color)] = color;
+            if (at % RunCheckBytes == 0) at += row[at..].CommonPrefixLength(row[(at + bands)..]) / bands * bands;
         }
-        return true;
+        return colors.Count;
     }
 }

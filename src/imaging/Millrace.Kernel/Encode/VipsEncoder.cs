@@ -15,6 +15,9 @@ internal static class VipsEncoder
     // On a filtered photograph, the default PNG level takes up to 2.4 times as long and saves at most 4% of the bytes.
     private const int PhotoLevel = 4;
 
+    // On a filtered gradient, the default level takes half as long again and saves 5% to 10% of the bytes.
+    private const int GradientLevel = 5;
+
     private static readonly Lazy<byte[]> Placeholder =
         new(() => IccProfileBuilder.Build(new(Chromaticities.Srgb, TransferCurve.Srgb), curvePoints: 2)!);
 
@@ -131,13 +134,20 @@ internal static class VipsEncoder
 
     private static byte[] EncodePlainPng(Image image, Transform transform, int level) => PngFilters.Encode(
         image, (pixels, filter, _) => PlainPng.Encode(pixels, filter == Enums.ForeignPngFilter.All, level),
-        () => transform.Effort is null ? PlainPng.EncodePhoto(image) : PlainPng.Encode(image, isFiltered: true, level));
+        content => transform.Effort is not null ? null : content switch
+        {
+            PngContent.Photo => PlainPng.EncodePhoto(image),
+            PngContent.Flat => PlainPng.EncodeFlat(image),
+            _ => PlainPng.Encode(image, isFiltered: true, GradientLevel),
+        });
 
     private static byte[] SavePng(Image image, Transform transform, int compression, Enums.ForeignKeep keep)
     {
         return PngFilters.Encode(
             image, (pixels, filter, isFinal) => Save(pixels, filter, isFinal ? keep : default, compression),
-            () => Save(image, Enums.ForeignPngFilter.All, keep, transform.Effort is null ? PhotoLevel : compression));
+            content => transform.Effort is null && content == PngContent.Photo
+                ? Save(image, Enums.ForeignPngFilter.All, keep, PhotoLevel)
+                : null);
 
         byte[] Save(Image pixels, Enums.ForeignPngFilter filter, Enums.ForeignKeep kept, int level) =>
             pixels.PngsaveBuffer(compression: level, interlace: transform.Progressive, filter: filter, keep: kept);
