@@ -168,14 +168,39 @@ public sealed class MetadataTests(Kernels kernels)
         var expected = await kernels.ConvertAsync(source, "width=30&thumbnail=true&" + options);
         Assert.Equal(("fast_scaler", "general"), (found.Route.Name, expected.Route.Name));
         Assert.Equal(GetMetadata(expected.Bytes), GetMetadata(found.Bytes));
+    }
 
-        // The quantization tables follow the metadata.
-        static byte[] GetMetadata(byte[] jpeg)
+    [Theory]
+    [InlineData("metadata=keep&color=keep&format=jpeg", "trellis=true")]
+    [InlineData("metadata=copyright&color=keep&format=jpeg", "trellis=true")]
+    [InlineData("metadata=keep&color=keep&format=webp", "effort=5")]
+    public async Task Keep_InALargeResult_WritesTheMetadataOfLibvips(string options, string libvipsOption)
+    {
+        using var photo = new MagickImage(Source);
+        photo.SetProfile(ColorProfiles.AdobeRGB1998);
+        var (source, query) = (photo.ToByteArray(MagickFormat.Jpeg), "width=1700&enlarge=true&" + options);
+
+        var found = await kernels.ConvertAsync(source, query);
+
+        var expected = await kernels.ConvertAsync(source, $"{query}&{libvipsOption}");
+        Assert.Equal(("fast", "general"), (found.Route.Name, expected.Route.Name));
+        Assert.Equal(GetMetadata(expected.Bytes), GetMetadata(found.Bytes));
+        using var decoded = new MagickImage(found.Bytes);
+        Assert.Equal(photo.GetColorProfile(), decoded.GetColorProfile());
+    }
+
+    // Returns the segments before the quantization tables of a JPEG, or the chunks around the frame of a WebP.
+    private static byte[] GetMetadata(byte[] file)
+    {
+        var end = 2;
+        if (file.AsSpan().StartsWith("RIFF"u8))
         {
-            var end = 2;
-            while (jpeg[end + 1] != 0xDB) end += 2 + (jpeg[end + 2] << 8) + jpeg[end + 3];
-            return jpeg[..end];
+            var frame = file.AsSpan().IndexOf("VP8 "u8);
+            end = frame + 8 + ((BitConverter.ToInt32(file, frame + 4) + 1) & ~1);
+            return [.. file[8..frame], .. file[end..]];
         }
+        while (file[end + 1] != 0xDB) end += 2 + (file[end + 2] << 8) + file[end + 3];
+        return file[..end];
     }
 
     [Theory]

@@ -10,7 +10,7 @@ namespace Millrace.Kernel.Tests.Planes;
 public sealed class RouteAgreementTests(Kernels kernels)
 {
     // These options have no effect on the pixels of a JPEG, except that libvips scales and encodes them.
-    private const string ThroughLibvips = "&thumbnail=true&metadata=keep";
+    private const string ThroughLibvips = "&thumbnail=true&dpi=72";
     private const string Output = "&format=jpeg&quality=98";
 
     private static readonly Tolerance Limit = new(1.5, 4, 4);
@@ -114,6 +114,7 @@ public sealed class RouteAgreementTests(Kernels kernels)
     [Theory]
     [InlineData("format=jpeg", "fast")]
     [InlineData("format=webp&width=2401", "fast")]
+    [InlineData("format=jpeg&metadata=keep&color=keep", "fast")]
     [InlineData("format=jpeg&width=2501&enlarge=true&rotate=90", "fast")]
     [InlineData("format=jpeg&subsampling=on&width=2401&blur=1", "fast_encoder")]
     public async Task LargeResult_HasNoSeams(string options, string route)

@@ -45,8 +45,7 @@ public static class ConversionSteps
             or not { MinWidth: null, MinHeight: null, SideLimit: null }, Neutral),
         new("tilt", t => t.Tilt != 0, SubsamplesEarly | SharesDecode | KnowsSize) { Buffers = StepBuffers.Canvas },
         new("crop to the target size", t => t.Gravity != Gravity.Center || t.Centering != Centering.Exact, Neutral),
-        new("keep the profile", t => t.Color == ColorPolicy.Keep,
-            (Copying | KnowsSize) & ~(ScalesPlanes | SubsamplesEarly))
+        new("keep the profile", t => t.Color == ColorPolicy.Keep, (Copying | KnowsSize) & ~ScalesPlanes)
         {
             Apply = x => x.ConvertRequestedColors(),
             Reason = RouteReason.Metadata,
@@ -87,7 +86,7 @@ public static class ConversionSteps
         new("round the corners", t => t.Corners is not null, Painting) { Buffers = StepBuffers.Canvas },
         // Without any of these, a format that has no transparency still needs a background.
         new("draw the canvas", _ => true, Neutral) { Apply = x => x.DrawCanvas(), ChangesGainMap = true },
-        new("watermarks", t => t.Watermark is not null, Painting & ~SharesDecode)
+        new("watermarks", t => t.Watermark is not null, (Painting | SubsamplesEarly) & ~SharesDecode)
         {
             Apply = x => x.DrawWatermarks(),
             // A watermark that can cover the whole image is composited onto a copy.

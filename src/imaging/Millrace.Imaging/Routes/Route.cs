@@ -102,7 +102,8 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
     {
         _ when !HasEncoder(facts.Format) => RouteReason.OutputFormat,
         _ when transform.Lossless || transform.NearLossless => RouteReason.LosslessOutput,
-        _ when transform.Metadata == MetadataPolicy.Keep => RouteReason.Metadata,
+        _ when (transform.Metadata == MetadataPolicy.Keep || facts.KeepsProfile) && !CanKeepMetadata(facts, result) =>
+            RouteReason.Metadata,
         _ when facts.Frames > 1 && (!result.IsVideo || result.Pixels * facts.Frames > AnimationPixelsMax) =>
             RouteReason.Animation,
         { HasAlpha: true } when facts.Format != ImageFormat.Webp => RouteReason.Transparency,
@@ -110,6 +111,10 @@ public readonly record struct Route(RouteReason Scaling, RouteReason Encoding)
         _ when result.Pixels > GetPixelsMax(facts, result) => RouteReason.Size,
         _ => CheckGraphic(facts),
     };
+
+    // A smaller result is scaled as planes anyway, and libwebp reproduces the dark colors of a profile more exactly.
+    private static bool CanKeepMetadata(RouteFacts facts, ResultFacts result) =>
+        facts is { Format: ImageFormat.Jpeg or ImageFormat.Webp, Frames: 1 } && result.Pixels > PixelsMax;
 
     private static long GetPixelsMax(RouteFacts facts, ResultFacts result) => facts switch
     {

@@ -17,6 +17,9 @@ public sealed record RouteFacts(ImageHeader Source, ImageFormat Format)
     /// <summary>The image to encode, or null before it exists.</summary>
     public ResultFacts? Result { get; init; }
 
+    /// <summary>Whether the result is known to need a color profile.</summary>
+    public bool KeepsProfile { get; init; }
+
     /// <summary>The number of frames that the output keeps.</summary>
     public int Frames { get; init; } = 1;
 
@@ -42,6 +45,6 @@ public sealed record ResultFacts(long Pixels)
     /// <summary>Whether an animation is opaque, and most of it changes from frame to frame.</summary>
     public bool IsVideo { get; init; }
 
-    /// <summary>Whether the image has more than 8 bits per channel, or a color profile that must be written.</summary>
+    /// <summary>Whether the image has more than 8 bits per channel, or PQ or HLG samples.</summary>
     public bool HasSpecialColors { get; init; }
 }

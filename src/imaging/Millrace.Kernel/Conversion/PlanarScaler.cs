@@ -42,6 +42,7 @@ internal static class PlanarScaler
             Matrix3x2.CreateScale(source.Size.Width, source.Size.Height) * toScaled,
             (plan.ScaledWidth, plan.ScaledHeight), (plan.CropWidth, plan.CropHeight),
             FacePlacement.InResult(transform));
+        facts = facts with { KeepsProfile = Colors.KeepsColors(transform) && !source.Profile.IsEmpty };
         var framing = Frame(transform, facts, plan, area, subject);
         if (!isAllowed(source, plan)) return (null, RouteReason.Size);
         if (source.Resize(framing) is not { } planes) return (null, RouteReason.SourceFile);
@@ -70,13 +71,12 @@ internal static class PlanarScaler
         try
         {
             if (transform.Metadata == MetadataPolicy.Copyright) picture.Notices = source.ReadNotices();
-            var keepsProfile = Colors.KeepsColors(transform) && !source.Profile.IsEmpty;
-            if (keepsProfile) picture.Apply(image => Colors.WithProfile(image, source.Profile.ToArray()));
+            if (facts.KeepsProfile) picture.ApplyToHeader(image => Colors.WithProfile(image, source.Profile.ToArray()));
             else Colors.ToSrgb(picture, source.Profile);
             Scaler.CropToBox(picture, transform, plan);
             // A result with a profile also declares the resolution. The encoder removes what the policy excludes.
-            if (keepsProfile || transform.Metadata == MetadataPolicy.Keep)
-                picture.Apply(image => SourceMetadata.CopyFromJpeg(image, bytes));
+            if (facts.KeepsProfile || transform.Metadata == MetadataPolicy.Keep)
+                picture.ApplyToHeader(image => SourceMetadata.CopyFromJpeg(image, bytes));
             if (!Route.Choose(transform, facts).EncodesPlanes || !transform.OrFormats.IsEmpty) picture.LeavePlanes();
             return picture;
         }

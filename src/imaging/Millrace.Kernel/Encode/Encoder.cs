@@ -65,7 +65,7 @@ internal static class Encoder
 
     private static void PrepareMetadata(WorkingImage picture, Transform transform, ImageFormat format)
     {
-        if (transform.Metadata == MetadataPolicy.Keep) picture.Apply(SourceMetadata.RemoveEmbeddedMedia);
+        if (transform.Metadata == MetadataPolicy.Keep) picture.ApplyToHeader(SourceMetadata.RemoveEmbeddedMedia);
         if (transform.Metadata == MetadataPolicy.Copyright)
             picture.Notices ??= SourceMetadata.ReadNotices(picture.Image);
         if (picture.Frames > 1) FrameTiming.Apply(picture, format);
@@ -99,15 +99,16 @@ internal static class Encoder
     // Animations are always written in RGB. Chromium ignores the profile of an animated WebP.
     private static bool CanKeepProfile(WorkingImage picture, Transform transform, ImageFormat format)
     {
-        if (transform.Color != ColorPolicy.Keep || !Colors.HasMatchingProfile(picture.Image)) return true;
+        if (!VipsEncoder.KeepsProfile(transform, picture)) return true;
         var isStill = picture.Frames == 1;
-        if (picture.Image.Bands < 3) return isStill && format.Info().SupportsGrayProfile;
+        if (picture.Header.Bands < 3) return isStill && format.Info().SupportsGrayProfile;
         if (format == ImageFormat.Webp && !isStill) return false;
         return format.Info().SupportsProfile;
     }
 
     private static EncodedImage EncodeOnce(WorkingImage picture, Transform transform, RouteFacts facts)
     {
+        facts = facts with { Frames = picture.Frames, KeepsProfile = VipsEncoder.KeepsProfile(transform, picture) };
         var route = Choose(isVideo: true);
         // Finding out needs all frames, so it is done only if it matters.
         if (route.EncodesPlanes && picture.Frames > 1) route = Choose(VideoDetector.IsVideo(picture));
@@ -122,8 +123,7 @@ internal static class Encoder
         return new(VipsEncoder.Encode(picture, transform, facts.Format), facts.Format, route);
 
         Route Choose(bool isVideo) =>
-            Route.Choose(
-                transform, facts with { Frames = picture.Frames, Result = Describe(picture, transform, isVideo) });
+            Route.Choose(transform, facts with { Result = Describe(picture, transform, isVideo) });
     }
 
     private static ResultFacts Describe(WorkingImage picture, Transform transform, bool isVideo) =>
@@ -132,8 +132,7 @@ internal static class Encoder
             IsVideo = isVideo,
             HasAlpha = picture.HasAlpha,
             HasSpecialColors = picture is { Planes: null, Image: var image }
-                && (image.Format != Enums.BandFormat.Uchar || VipsEncoder.KeepsProfile(transform, image)
-                    || VipsEncoder.GetKeptHdr(transform, image) is not null),
+                && (image.Format != Enums.BandFormat.Uchar || VipsEncoder.GetKeptHdr(transform, image) is not null),
         };
 }
 

@@ -3,6 +3,7 @@ using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.Encode;
@@ -30,9 +31,9 @@ internal static class PlanarEncoder
     /// <returns>The file, or the reason to leave the image to libvips.</returns>
     public static (byte[]? File, RouteReason Reason) Encode(WorkingImage picture, Transform transform, RouteFacts facts)
     {
-        var (quality, notices) = (GetQuality(transform, facts.Format), picture.Notices ?? CopyrightNotices.None);
-        if (picture.Frames > 1) return FromWebp(WebpWriter.WriteAnimation(picture, quality, notices));
-        if (picture.HasAlpha) return FromWebp(WebpWriter.WriteTransparent(picture, quality, notices));
+        var quality = GetQuality(transform, facts.Format);
+        if (picture.Frames > 1) return FromWebp(WebpWriter.WriteAnimation(picture, quality, GetChunks()));
+        if (picture.HasAlpha) return FromWebp(WebpWriter.WriteTransparent(picture, quality, GetChunks()));
         var sampling = GetSampling(transform, facts);
         using var converted = picture.Planes is not { } planes ? PlaneConversion.FromImage(picture.Image, sampling)
             : planes.Sampling < sampling && !planes.IsGray ? planes.Subsample()
@@ -40,13 +41,16 @@ internal static class PlanarEncoder
         var (image, effort) = (converted ?? picture.Planes!, transform.Effort ?? facts.Format.Encoder().Effort!.Value);
         return facts.Format switch
         {
-            ImageFormat.Jpeg =>
-                (JpegNotices.Add(EncodeJpeg(image, transform, quality, effort), notices), RouteReason.None),
-            ImageFormat.Webp => FromWebp(WebpWriter.Write(image, quality, notices)),
+            ImageFormat.Jpeg => (
+                KeptMetadata.AddToJpeg(EncodeJpeg(image, transform, quality, effort), picture, transform),
+                RouteReason.None),
+            ImageFormat.Webp => FromWebp(WebpWriter.Write(image, quality, GetChunks())),
             _ => AomEncoder.Encode(image, quality, effort, facts.IsGraphic) is { } data
-                ? (AvifWriter.Write(data, image, notices), RouteReason.None)
+                ? (AvifWriter.Write(data, image, picture.Notices ?? CopyrightNotices.None), RouteReason.None)
                 : (null, RouteReason.MissingLibrary),
         };
+
+        EmbeddedMetadata GetChunks() => KeptMetadata.GetForWebp(picture, transform);
     }
 
     // The highest efforts add progressive coding. The trellis search of libvips needs more bytes at an equal score.

@@ -49,8 +49,8 @@ internal static class VipsEncoder
     }
 
     /// <summary>Returns whether the output must contain the color profile of the image.</summary>
-    public static bool KeepsProfile(Transform transform, Image image) =>
-        transform.Color == ColorPolicy.Keep && Colors.HasMatchingProfile(image);
+    public static bool KeepsProfile(Transform transform, WorkingImage picture) =>
+        transform.Color == ColorPolicy.Keep && Colors.HasMatchingProfile(picture.Header);
 
     /// <summary>Returns the encoding of an image whose PQ or HLG samples must be written as such, or null.</summary>
     public static ColorDescription? GetKeptHdr(Transform transform, Image image) =>
@@ -171,6 +171,6 @@ internal static class VipsEncoder
             || (picture.Notices == CopyrightNotices.None && transform.Dpi is null)
                 ? Enums.ForeignKeep.None
                 : Enums.ForeignKeep.Exif | Enums.ForeignKeep.Xmp | Enums.ForeignKeep.Iptc;
-        return KeepsProfile(transform, picture.Image) ? metadata | Enums.ForeignKeep.Icc : metadata;
+        return KeepsProfile(transform, picture) ? metadata | Enums.ForeignKeep.Icc : metadata;
     }
 }

@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
 using Millrace.Jpeg.Planes;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using Millrace.Webp;
 
 namespace Millrace.Kernel.Encode;
 
 /// <summary>
-/// Writes lossy WebP files with Millrace's encoder, and adds alpha, animation and copyright notices (RFC 9649). The
+/// Writes lossy WebP files with Millrace's encoder, and adds alpha, animation and metadata (RFC 9649). The
 /// methods return null if a frame would exceed the encoder's limits.
 /// </summary>
 internal static class WebpWriter
@@ -23,16 +24,17 @@ internal static class WebpWriter
         Xmp = 0x04,
         Exif = 0x08,
         Alpha = 0x10,
+        Profile = 0x20,
     }
 
     /// <summary>Writes an opaque still image with subsampled chroma.</summary>
-    public static byte[]? Write(PlanarImage image, int quality, CopyrightNotices notices) =>
+    public static byte[]? Write(PlanarImage image, int quality, EmbeddedMetadata notes) =>
         EncodeFrame(image, quality) is { } frame
-            ? Wrap(frame, image.Width, image.Height, Features.None, notices)
+            ? Wrap(frame, image.Width, image.Height, Features.None, notes)
             : null;
 
     /// <summary>Writes a still image with an alpha channel.</summary>
-    public static byte[]? WriteTransparent(WorkingImage picture, int quality, CopyrightNotices notices)
+    public static byte[]? WriteTransparent(WorkingImage picture, int quality, EmbeddedMetadata notes)
     {
         picture.Apply(Colors.ToRgb);
         var (pixels, width, height) = (picture.ReadFrame(0), picture.Width, picture.Height);
@@ -40,11 +42,11 @@ internal static class WebpWriter
         Transparency.FillInvisible(pixels, width);
         using var planes = PlaneBuilder.FromPixels(pixels, width, height, sampling: 2);
         if (EncodeFrame(planes, quality) is not { } frame) return null;
-        return Wrap([.. Chunk("ALPH"u8, alpha), .. frame], width, height, alpha is null ? 0 : Features.Alpha, notices);
+        return Wrap([.. Chunk("ALPH"u8, alpha), .. frame], width, height, alpha is null ? 0 : Features.Alpha, notes);
     }
 
     /// <summary>Writes an opaque animation, each of whose frames replaces the whole canvas.</summary>
-    public static byte[]? WriteAnimation(WorkingImage picture, int quality, CopyrightNotices notices)
+    public static byte[]? WriteAnimation(WorkingImage picture, int quality, EmbeddedMetadata notes)
     {
         var (image, width, height) = (picture.Image, picture.Width, picture.Height);
         var loops = Math.Min(image.Contains("loop") ? (int)image.Get("loop") : 0, ushort.MaxValue);
@@ -56,7 +58,7 @@ internal static class WebpWriter
             var header = ToFields(0, 0, width - 1, height - 1, Math.Min(delay, DurationMax));
             chunks.AddRange(Chunk("ANMF"u8, [.. header, NoBlending, .. frame]));
         }
-        return Wrap([.. chunks], width, height, Features.Animation, notices);
+        return Wrap([.. chunks], width, height, Features.Animation, notes);
     }
 
     /// <summary>
@@ -65,15 +67,22 @@ internal static class WebpWriter
     /// </summary>
     public static void DeclareTransparentBorder(Span<byte> webp)
     {
-        const int FeaturesAt = 20, CanvasSizeAt = 24, FrameSizeAt = 14, SizeBytes = 6;
-        for (var at = RiffHeader; at < webp.Length;
-            at += 8 + ((BinaryPrimitives.ReadInt32LittleEndian(webp[(at + 4)..]) + 1) & ~1))
+        const int FeaturesAt = 20, CanvasSizeAt = 24, FrameSizeAt = 6, SizeBytes = 6;
+        var frame = FindChunk(webp, "ANMF"u8);
+        if (!frame.IsEmpty && !frame[FrameSizeAt..].StartsWith(webp.Slice(CanvasSizeAt, SizeBytes)))
+            webp[FeaturesAt] |= (byte)Features.Alpha;
+    }
+
+    /// <summary>Returns the body of the first chunk with a name in a valid file, or an empty span.</summary>
+    public static Span<byte> FindChunk(Span<byte> webp, scoped ReadOnlySpan<byte> name)
+    {
+        for (var rest = webp[RiffHeader..]; !rest.IsEmpty;)
         {
-            if (!webp[at..].StartsWith("ANMF"u8)) continue;
-            if (!webp[(at + FrameSizeAt)..].StartsWith(webp.Slice(CanvasSizeAt, SizeBytes)))
-                webp[FeaturesAt] |= (byte)Features.Alpha;
-            return;
+            var length = BinaryPrimitives.ReadInt32LittleEndian(rest[4..]);
+            if (rest.StartsWith(name)) return rest.Slice(8, length);
+            rest = rest[(8 + length + (length & 1))..];
         }
+        return [];
     }
 
     // Returns the VP8 chunk.
@@ -87,15 +96,17 @@ internal static class WebpWriter
         return WebpEncoder.Encode(planes[0], cb, cr, image.Width, image.Height, quality)?[RiffHeader..];
     }
 
-    // WebP cannot contain IPTC.
-    private static byte[] Wrap(byte[] chunks, int width, int height, Features features, CopyrightNotices notices)
+    private static byte[] Wrap(byte[] chunks, int width, int height, Features features, EmbeddedMetadata notes)
     {
-        var (exif, xmp) = (notices.Exif.Write(), notices.Xmp);
+        var (profile, exif, xmp) = (notes.Profile, notes.Exif, notes.Xmp);
+        features |= profile is null ? 0 : Features.Profile;
         features |= (exif is null ? 0 : Features.Exif) | (xmp is null ? 0 : Features.Xmp);
         byte[]? header = features == 0 ? null : [(byte)features, .. ToFields(0, width - 1, height - 1)];
-        return Chunk(
-            "RIFF"u8,
-            [.. "WEBP"u8, .. Chunk("VP8X"u8, header), .. chunks, .. Chunk("EXIF"u8, exif), .. Chunk("XMP "u8, xmp)]);
+        return Chunk("RIFF"u8,
+        [
+            .. "WEBP"u8, .. Chunk("VP8X"u8, header), .. Chunk("ICCP"u8, profile), .. chunks, .. Chunk("EXIF"u8, exif),
+            .. Chunk("XMP "u8, xmp),
+        ]);
     }
 
     // Returns little-endian integers of 24 bits.

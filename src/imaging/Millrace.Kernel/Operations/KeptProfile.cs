@@ -18,13 +18,13 @@ internal static class KeptProfile
         if (transform.Tones is { } tones && ColorAdjustments.NeedsRgb(tones)) picture.Apply(Colors.ToRgb);
         var converted = MapColors(picture, transform, color => Convert(picture, color));
         // A later color may have moved the image to sRGB, which invalidates the earlier ones.
-        return converted != transform && Colors.HasOtherProfile(picture.Image) ? converted : transform;
+        return converted != transform && Colors.HasOtherProfile(picture.Header) ? converted : transform;
     }
 
     /// <summary>Returns a color in the color space of the image.</summary>
     public static Color Convert(WorkingImage picture, Color color)
     {
-        if (color.Alpha == 0 || !Colors.HasOtherProfile(picture.Image)) return color;
+        if (color.Alpha == 0 || !Colors.HasOtherProfile(picture.Header)) return color;
         picture.Apply(image => Colors.PromoteForColor(image, color));
         using var pixel = new WorkingImage(
             Image.NewFromMemoryCopy<byte>([color.Red, color.Green, color.Blue], 1, 1, 3, Enums.BandFormat.Uchar), 1);
@@ -37,9 +37,10 @@ internal static class KeptProfile
     /// <summary>Converts an overlay in memory to the color space of the image.</summary>
     public static void Convert(WorkingImage picture, WorkingImage overlay)
     {
-        if (!Colors.HasOtherProfile(picture.Image)) return;
+        var header = picture.Header;
+        if (!Colors.HasOtherProfile(header)) return;
         // The curves of an HDR profile are only a fallback for its code points.
-        if (Colors.GetHdrCoding(picture.Image) is not null || !TryExport(overlay, Colors.GetProfile(picture.Image)!))
+        if (Colors.GetHdrCoding(header) is not null || !TryExport(overlay, Colors.GetProfile(header)!))
             picture.Apply(Colors.ToSrgb);
     }
 

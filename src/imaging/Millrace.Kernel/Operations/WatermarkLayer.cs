@@ -1,6 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;
@@ -41,9 +42,11 @@ internal static class WatermarkLayer
 
     public static void Apply(WorkingImage picture, WatermarkOverlay overlay, ColorPolicy color)
     {
-        picture.Apply(Colors.ToRgb);
+        if (picture.Planes is not { IsGray: false }) picture.Apply(Colors.ToRgb);
         if (color == ColorPolicy.Keep) KeptProfile.Convert(picture, overlay.Content);
-        picture.ApplyToFrames(image => Compose(image, overlay.Content.Image, overlay.X, overlay.Y));
+        var (mark, x, y) = (overlay.Content.Image, overlay.X, overlay.Y);
+        if (picture.Planes is null) picture.ApplyToFrames(image => Compose(image, mark, x, y));
+        else ImageRows.Read(mark, new PlaneBlender(picture.Planes, new(x, y, mark.Width, mark.Height)).AddRow);
     }
 
     private static WatermarkOverlay Place(

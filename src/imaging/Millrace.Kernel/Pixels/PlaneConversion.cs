@@ -8,14 +8,10 @@ internal static class PlaneConversion
 {
     private const int BandPixels = 2_000_000;
 
-    public static Image ToImage(PlanarImage planes)
-    {
-        using var image = Image.NewFromMemory(
-            planes.ToPixels(), planes.Width, planes.Height, planes.Planes.Count, Enums.BandFormat.Uchar);
-        return image.Copy(
-            interpretation: planes.IsGray ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb,
-            xres: Vips.DefaultResolution, yres: Vips.DefaultResolution);
-    }
+    public static Image ToImage(PlanarImage planes) => ToImage(planes.ToPixels(), planes.Width, planes.Height);
+
+    /// <summary>Returns a black pixel with the channels of the planes.</summary>
+    public static Image CreatePixel(PlanarImage planes) => ToImage(new byte[planes.Planes.Count], 1, 1);
 
     /// <param name="image">An image in memory. Large images are copied in bands.</param>
     /// <param name="sampling">The chroma subsampling factor in each direction: 1 or 2.</param>
@@ -37,5 +33,14 @@ internal static class PlaneConversion
             }
         }
         return planes;
+    }
+
+    private static Image ToImage(byte[] pixels, int width, int height)
+    {
+        var bands = pixels.Length / (width * height);
+        using var image = Image.NewFromMemory(pixels, width, height, bands, Enums.BandFormat.Uchar);
+        return image.Copy(
+            interpretation: bands == 1 ? Enums.Interpretation.Bw : Enums.Interpretation.Srgb,
+            xres: Vips.DefaultResolution, yres: Vips.DefaultResolution);
     }
 }

@@ -16,6 +16,9 @@ internal sealed class WorkingImage : IDisposable
 {
     private Image? _image;
 
+    // One pixel that has the metadata of the planes.
+    private Image? _header;
+
     public WorkingImage(Image image, int frames) => (_image, Frames) = (image, frames);
 
     public WorkingImage(PlanarImage planes) => (Planes, Frames) = (planes, 1);
@@ -32,6 +35,9 @@ internal sealed class WorkingImage : IDisposable
             return _image;
         }
     }
+
+    /// <summary>An image with the same channels and metadata, which leaves planes as they are.</summary>
+    public Image Header => Planes is null ? Image : _header ??= PlaneConversion.CreatePixel(Planes);
 
     public int Frames { get; private set; }
 
@@ -76,6 +82,14 @@ internal sealed class WorkingImage : IDisposable
         _image = next;
     }
 
+    /// <summary>Applies a step that returns a copy with other metadata.</summary>
+    public void ApplyToHeader(Func<Image, Image> step)
+    {
+        using var previous = Header;
+        if (Planes is null) _image = step(previous);
+        else _header = step(previous);
+    }
+
     /// <summary>Replaces the planes with new ones.</summary>
     public void Replace(PlanarImage planes)
     {
@@ -87,9 +101,12 @@ internal sealed class WorkingImage : IDisposable
     [MemberNotNull(nameof(_image))]
     public void LeavePlanes()
     {
-        _image ??= PlaneConversion.ToImage(Planes!);
-        Planes?.Dispose();
+        if (_image is not null) return;
+        _image = PlaneConversion.ToImage(Planes!);
+        Planes!.Dispose();
         Planes = null;
+        // The result gets the metadata of the first image.
+        if (_header is not null) Apply(pixels => _header.Insert(pixels, 0, 0, expand: true));
     }
 
     /// <summary>Applies a step to each frame separately. The step must return the same size for every frame.</summary>
@@ -128,6 +145,7 @@ internal sealed class WorkingImage : IDisposable
     {
         Planes?.Dispose();
         _image?.Dispose();
+        _header?.Dispose();
     }
 
     private Image Join(Image image, IReadOnlyList<int> indices, Func<Image, Image> step)
