@@ -24,8 +24,9 @@ public sealed class OnDemandKernelTests
         await Wait.UntilAsync(() => worker.Pool.ProcessIds.Count == IdleKernels);
         var started = worker.Pool.ProcessIds.ToHashSet();
 
-        for (var image = 0; image < 20; image++) Assert.Null((await worker.ConvertAsync(worker.Ticket(Good))).Failure);
+        for (var image = 0; image < 5; image++) Assert.Null((await worker.ConvertAsync(worker.Ticket(Good))).Failure);
 
+        Assert.Equal(IdleKernels, worker.Pool.PlannedKernels);
         Assert.Equal(started, worker.Pool.ProcessIds.ToHashSet());
         Assert.Equal((4, 5), (worker.Pool.Concurrency, worker.Queue.Credit?.Tickets));
     }

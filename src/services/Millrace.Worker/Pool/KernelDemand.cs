@@ -22,6 +22,9 @@ internal sealed class KernelDemand(int kernelsMin, int kernelsMax, int spares, i
         }
     }
 
+    /// <summary>The number of kernels that are running or starting.</summary>
+    public int Planned => Volatile.Read(ref _planned);
+
     private int Needed => Math.Clamp(Math.Max(_peak, _previousPeak), kernelsMin, kernelsMax) + spares;
 
     /// <summary>Counts an image that waits for a kernel or is being converted.</summary>

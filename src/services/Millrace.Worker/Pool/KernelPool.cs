@@ -58,6 +58,9 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     /// <summary>The number of running kernels, including a prestarted quarantine kernel.</summary>
     internal int RunningKernels => _supervisor.GetUsage().Count;
 
+    /// <summary>The number of regular kernels, including those that are still starting.</summary>
+    internal int PlannedKernels => _supervisor.PlannedKernels;
+
     /// <summary>How long shutdown waits for running conversions.</summary>
     internal TimeSpan DrainTimeout => _options.DrainTimeout;
 

@@ -56,6 +56,8 @@ internal sealed partial class KernelSupervisor(
 
     public IReadOnlyCollection<int> ProcessIds => [.. Alive.Select(kernel => kernel.ProcessId)];
 
+    public int PlannedKernels => _demand.Planned;
+
     public string Build { get; private set; } = "unknown";
 
     public IReadOnlyList<string> CodecProblems { get; private set; } = [];
