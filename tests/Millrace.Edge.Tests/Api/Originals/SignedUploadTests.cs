@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Objects;
 using Millrace.Testing;
@@ -136,5 +137,20 @@ public sealed class SignedUploadTests
             var reply = await server.SendAsync("POST", "/v1/originals:sign-upload", content);
             Assert.Equal((body, 400), (body, reply.Status));
         }
+    }
+
+    [Theory]
+    [InlineData("""{"path":"a","formats":["\ud800"]}""", "400 bad-request", null)]
+    [InlineData("""{"path":"a","formats":[null]}""", "400 bad-parameter", "formats")]
+    [InlineData("""{"path":"a","bytesMax":0,"bytesMax":null}""", "400 bad-parameter", "bytesMax")]
+    public async Task Sign_WithUnusualJson_NamesTheProblem(string body, string outcome, string? parameter)
+    {
+        await using var server = await StartAsync();
+        var content = new StringContent(body, Encoding.UTF8, "application/json");
+
+        var reply = await server.SendAsync("POST", "/v1/originals:sign-upload", content);
+
+        var named = JsonElement.Parse(reply.Body).TryGetProperty("parameter", out var name) ? name.GetString() : null;
+        Assert.Equal((outcome, parameter), (reply.Outcome, named));
     }
 }

@@ -35,7 +35,7 @@ internal abstract record ActionRequest
     /// <summary>Returns an error if a value is not allowed.</summary>
     protected abstract Problem? Check();
 
-    // Removes the nulls. A missing text becomes an empty one, for which Check has the specific error.
+    // A missing text becomes an empty one, for which Check has the specific error.
     private static Result<byte[], Problem> Normalize(byte[] text, JsonTypeInfo type)
     {
         string[] names = [.. type.Properties.Select(property => property.Name)];
@@ -44,29 +44,32 @@ internal abstract record ActionRequest
             return Problem.Create(
                 ProblemKinds.BadRequest, $"The body must be a JSON object with the fields {string.Join(", ", names)}.");
         }
-        var kept = fields.Where(field => field.Value.ValueKind != JsonValueKind.Null).ToDictionary();
-        if (kept.Keys.Except(names).FirstOrDefault() is { } unknown)
+        if (fields.Keys.Except(names).FirstOrDefault() is { } unknown)
             return ProblemKinds.BadParameter.ForUnknown("field", unknown, names);
-        foreach (var missing in type.Properties.Where(each => each.IsRequired && !kept.ContainsKey(each.Name)))
+        if (fields.Keys.FirstOrDefault(name => GetItems(fields[name]).Any(IsNull)) is { } list)
+            return ProblemKinds.BadParameter.ForInvalid(list, "the list contains null", SeeSchema);
+        foreach (var missing in type.Properties.Where(each => each.IsRequired && !fields.ContainsKey(each.Name)))
         {
-            if (missing.PropertyType == typeof(string)) kept[missing.Name] = EmptyText;
-            else if (missing.IsSetNullable && fields.TryGetValue(missing.Name, out var none)) kept[missing.Name] = none;
-            else return ProblemKinds.BadParameter.ForInvalid(missing.Name, "the field is required", SeeSchema);
+            if (missing.PropertyType != typeof(string))
+                return ProblemKinds.BadParameter.ForInvalid(missing.Name, "the field is required", SeeSchema);
+            fields[missing.Name] = EmptyText;
         }
-        return Write(kept);
+        return Write(fields);
     }
 
-    // Returns null unless the text is a JSON object whose names and text fields are valid Unicode.
+    // Returns null unless the text is a JSON object whose names and texts are valid Unicode. Omits the nulls that
+    // mean the default.
     private static Dictionary<string, JsonElement>? ReadFields(byte[] text, JsonTypeInfo type)
     {
         try
         {
-            var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(text);
-            if (fields is null) return null;
-            foreach (var property in type.Properties.Where(each => each.PropertyType == typeof(string)))
+            Dictionary<string, JsonElement> fields = [];
+            foreach (var field in JsonElement.Parse(text).EnumerateObject())
             {
-                if (fields.GetValueOrDefault(property.Name) is { ValueKind: JsonValueKind.String } value)
-                    _ = value.GetString();
+                var property = type.Properties.FirstOrDefault(each => each.Name == field.Name);
+                if (IsNull(field.Value) && property is not { IsRequired: true, IsSetNullable: true }) continue;
+                if (property is not null) CheckUnicode(field.Value, property.PropertyType);
+                fields[field.Name] = field.Value;
             }
             return fields;
         }
@@ -75,6 +78,18 @@ internal abstract record ActionRequest
             return null;
         }
     }
+
+    // Reading a text throws if it is not valid Unicode.
+    private static void CheckUnicode(JsonElement value, Type expected)
+    {
+        var texts = expected == typeof(string) ? [value] : GetItems(value);
+        foreach (var each in texts.Where(each => each.ValueKind == JsonValueKind.String)) _ = each.GetString();
+    }
+
+    private static JsonElement[] GetItems(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [];
+
+    private static bool IsNull(JsonElement value) => value.ValueKind == JsonValueKind.Null;
 
     private static byte[] Write(Dictionary<string, JsonElement> fields)
     {
