@@ -1,27 +1,18 @@
 using System.Security.Cryptography;
 using Millrace.Core.Objects;
+using Millrace.Primitives;
 
 namespace Millrace.Originals;
 
 /// <summary>Reads the file of an original, and fails instead of returning the last bytes of a corrupt file.</summary>
-internal sealed class VerifyingStream(Stream content, string tenant, StoredOriginal original) : Stream
+internal sealed class VerifyingStream(Stream content, string tenant, StoredOriginal original) : SequentialReadStream
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private long _position;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
     public override long Length => original.Bytes;
 
-    public override long Position
-    {
-        get => _position;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _position;
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -37,19 +28,6 @@ internal sealed class VerifyingStream(Stream content, string tenant, StoredOrigi
                 $"The original '{original.Path}' of tenant {tenant} does not match its hash. Upload it again, or "
                 + "restore it from a backup.");
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

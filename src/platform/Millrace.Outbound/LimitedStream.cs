@@ -1,26 +1,16 @@
+using Millrace.Primitives;
+
 namespace Millrace.Outbound;
 
 /// <summary>
 /// A read-only stream that throws <see cref="TooManyBytesException"/> as soon as the inner stream returns more than
 /// <paramref name="bytesMax"/> bytes, regardless of any declared length.
 /// </summary>
-internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
+internal sealed class LimitedStream(Stream inner, long bytesMax) : SequentialReadStream
 {
     private long _read;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => _read;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _read;
 
     public override async ValueTask<int> ReadAsync(
         Memory<byte> buffer, CancellationToken cancellationToken = default)
@@ -30,21 +20,8 @@ internal sealed class LimitedStream(Stream inner, long bytesMax) : Stream
         return CountBytes(await inner.ReadAsync(buffer[..count], cancellationToken));
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override int Read(byte[] buffer, int offset, int count) =>
         CountBytes(inner.Read(buffer, offset, (int)Math.Min(count, bytesMax - _read + 1)));
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

@@ -1,30 +1,13 @@
+using Millrace.Primitives;
+
 namespace Millrace.Contracts.Objects;
 
 /// <summary>A stream that computes each byte from its position, without buffering.</summary>
 /// <param name="length">The total length in bytes.</param>
 /// <param name="end">Creates an exception to throw at the end of the stream; null to end normally.</param>
-public sealed class GeneratedStream(long length, Func<Exception>? end = null) : Stream
+public sealed class GeneratedStream(long length, Func<Exception>? end = null) : SequentialReadStream
 {
     private long _position;
-
-    /// <inheritdoc/>
-    public override bool CanRead => true;
-
-    /// <inheritdoc/>
-    public override bool CanSeek => false;
-
-    /// <inheritdoc/>
-    public override bool CanWrite => false;
-
-    /// <inheritdoc/>
-    public override long Length => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <summary>Returns the byte at the given position.</summary>
     public static byte GetByte(long place) => (byte)((place * 31) ^ (place >> 13));
@@ -46,6 +29,10 @@ public sealed class GeneratedStream(long length, Func<Exception>? end = null) : 
     }
 
     /// <inheritdoc/>
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        new(Task.Run(() => Read(buffer.Span), cancellationToken));
+
+    /// <inheritdoc/>
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     /// <inheritdoc/>
@@ -56,18 +43,4 @@ public sealed class GeneratedStream(long length, Func<Exception>? end = null) : 
         for (var i = 0; i < count; i++) buffer[i] = GetByte(_position++);
         return count;
     }
-
-    /// <inheritdoc/>
-    public override void Flush()
-    {
-    }
-
-    /// <inheritdoc/>
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }

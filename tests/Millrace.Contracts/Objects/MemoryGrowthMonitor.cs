@@ -1,3 +1,5 @@
+using Millrace.Primitives;
+
 namespace Millrace.Contracts.Objects;
 
 /// <summary>Measures the growth of live managed memory while streams are read. Garbage is not counted.</summary>
@@ -22,22 +24,8 @@ public sealed class MemoryGrowthMonitor(long every)
         PeakBytes = Math.Max(PeakBytes, GC.GetTotalMemory(forceFullCollection: true) - _before);
     }
 
-    private sealed class WatchedStream(Stream stream, Action<int> moved) : Stream
+    private sealed class WatchedStream(Stream stream, Action<int> moved) : SequentialReadStream
     {
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
-
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
@@ -45,21 +33,5 @@ public sealed class MemoryGrowthMonitor(long every)
             moved(read);
             return read;
         }
-
-        public override Task<int> ReadAsync(
-            byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-            ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override void Flush()
-        {
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
     }
 }

@@ -1,11 +1,12 @@
 using System.Buffers;
 using Microsoft.Win32.SafeHandles;
 using Millrace.Core.Objects;
+using Millrace.Primitives;
 
 namespace Millrace.Storage.Files;
 
 /// <summary>A read-only stream over a byte range of a file.</summary>
-internal sealed class FileRangeStream : Stream
+internal sealed class FileRangeStream : SequentialReadStream
 {
     private const int BufferBytes = 512 * 1024;
 
@@ -34,19 +35,9 @@ internal sealed class FileRangeStream : Stream
         return range;
     }
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
     public override long Length => _length;
 
-    public override long Position
-    {
-        get => _position;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _position;
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -66,9 +57,6 @@ internal sealed class FileRangeStream : Stream
         return Advance(count);
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override int Read(Span<byte> buffer)
     {
         var target = buffer[..(int)Math.Min(buffer.Length, _length - _position)];
@@ -85,16 +73,6 @@ internal sealed class FileRangeStream : Stream
     }
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

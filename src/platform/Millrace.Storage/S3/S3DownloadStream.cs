@@ -1,6 +1,7 @@
 using Amazon.S3.Model;
 using Millrace.Core.Objects;
 using Millrace.Core.Retries;
+using Millrace.Primitives;
 
 namespace Millrace.Storage.S3;
 
@@ -9,24 +10,14 @@ namespace Millrace.Storage.S3;
 /// <param name="key">The object key, for error messages.</param>
 /// <param name="silenceTimeout">The timeout for each read.</param>
 internal sealed class S3DownloadStream(
-    GetObjectResponse answer, ObjectKey key, TimeSpan silenceTimeout, TimeProvider time) : Stream
+    GetObjectResponse answer, ObjectKey key, TimeSpan silenceTimeout, TimeProvider time) : SequentialReadStream
 {
     private readonly long _length = answer.ContentLength;
     private long _position;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
     public override long Length => _length;
 
-    public override long Position
-    {
-        get => _position;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _position;
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -46,9 +37,6 @@ internal sealed class S3DownloadStream(
         }
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override int Read(byte[] buffer, int offset, int count)
     {
         try
@@ -60,16 +48,6 @@ internal sealed class S3DownloadStream(
             throw CreateTruncatedException(exception);
         }
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

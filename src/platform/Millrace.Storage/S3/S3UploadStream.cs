@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Millrace.Core.Retries;
+using Millrace.Primitives;
 
 namespace Millrace.Storage.S3;
 
@@ -10,24 +11,14 @@ namespace Millrace.Storage.S3;
 /// <param name="source">The data, which is not disposed.</param>
 /// <param name="length">The expected length in bytes.</param>
 /// <param name="silence">The idle timeout, which is restarted on every read.</param>
-internal sealed class S3UploadStream(Stream source, long length, InactivityTimeout silence) : Stream
+internal sealed class S3UploadStream(Stream source, long length, InactivityTimeout silence) : SequentialReadStream
 {
     private ExceptionDispatchInfo? _failure;
     private long _position;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
     public override long Length => length;
 
-    public override long Position
-    {
-        get => _position;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _position;
 
     /// <summary>Whether the stream can be read again from the start.</summary>
     public bool CanRewind => source.CanSeek;
@@ -65,22 +56,6 @@ internal sealed class S3UploadStream(Stream source, long length, InactivityTimeo
             throw;
         }
     }
-
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("Synchronous reads are not supported.");
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     private async ValueTask<int> ReadSourceAsync(Memory<byte> target, CancellationToken cancellationToken)
     {

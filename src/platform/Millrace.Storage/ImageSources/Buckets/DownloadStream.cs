@@ -1,27 +1,16 @@
 using Millrace.Core.Objects;
+using Millrace.Primitives;
 
 namespace Millrace.Storage.ImageSources.Buckets;
 
 /// <summary>The body of a download. Every failed or truncated read throws <see cref="ObjectStoreException"/>.</summary>
 /// <param name="length">The expected size in bytes, or null if the response does not declare it.</param>
 /// <param name="response">The owner of <paramref name="body"/>, which is disposed with this stream.</param>
-internal sealed class DownloadStream(Stream body, long? length, IDisposable response) : Stream
+internal sealed class DownloadStream(Stream body, long? length, IDisposable response) : SequentialReadStream
 {
     private long _position;
 
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => _position;
-        set => throw new NotSupportedException();
-    }
+    public override long Position => _position;
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -36,9 +25,6 @@ internal sealed class DownloadStream(Stream body, long? length, IDisposable resp
         }
     }
 
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
     public override int Read(byte[] buffer, int offset, int count)
     {
         try
@@ -50,16 +36,6 @@ internal sealed class DownloadStream(Stream body, long? length, IDisposable resp
             throw CreateFailure(exception);
         }
     }
-
-    public override void Flush()
-    {
-    }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {
