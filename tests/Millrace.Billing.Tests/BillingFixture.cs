@@ -42,8 +42,6 @@ internal sealed class BillingFixture : IDisposable
 
     public BillingOptions Options => new() { WorkFolder = _folder.Path, Threads = 1, MemoryMebibytes = 256 };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static DateTimeOffset At(string time) => DateTimeOffset.Parse(
         time, System.Globalization.CultureInfo.InvariantCulture, System.Globalization.DateTimeStyles.AssumeUniversal);
 

@@ -74,8 +74,6 @@ internal sealed class JobServer : IAsyncDisposable
         ("Webhooks:Endpoints:0:Secrets:0", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"),
     ];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static async Task<JobServer> StartAsync(
         JobServerParts? parts = null, params (string Key, string Value)[] settings)
     {

@@ -45,8 +45,6 @@ internal sealed class KeyServer : IAsyncDisposable
     /// <summary>The ID of a webhook delivery that belongs to <see cref="Tenant"/>.</summary>
     public string Delivery { get; private set; } = "";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static Task<KeyServer> StartAsync(params (string Key, string Value)[] settings) =>
         StartAsync(CreateFeed(), settings);
 

@@ -10,8 +10,6 @@ public sealed class ManagementAppTests : IDisposable
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
@@ -19,15 +17,15 @@ public sealed class ManagementAppTests : IDisposable
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
 
-        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var tenant = (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Value!;
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
+        var tenant = (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel)).Value!;
         var requested = new KeyRequest("", KeyScopes.All, null);
-        var key = (await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, requested, Token)).Value!;
-        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token);
-        var before = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Token);
-        await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token);
-        var after = await app.Feed.GetChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Token);
-        var digest = await app.Feed.GetDigestAsync(Edge, Token);
+        var key = (await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, requested, Cancel)).Value!;
+        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Cancel);
+        var before = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Cancel);
+        await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Cancel);
+        var after = await app.Feed.GetChangesAsync(Edge, before.Reaches, TimeSpan.Zero, Cancel);
+        var digest = await app.Feed.GetDigestAsync(Edge, Cancel);
 
         Assert.Equal(3, found.Count);
         Assert.Equal(3, before.Entries.Count);
@@ -35,7 +33,7 @@ public sealed class ManagementAppTests : IDisposable
         Assert.Equal(before.Entries.Where(entry => entry is not KeyEntry)
             .Aggregate(0UL, (sum, entry) => unchecked(sum + IdentityDigest.ComputeHash(entry))), digest.Sum);
         Assert.Equal(2, digest.Entries);
-        var audit = await app.Audit.ListAsync(null, null, 100, Token);
+        var audit = await app.Audit.ListAsync(null, null, 100, Cancel);
         Assert.Equal(["key.revoke", "key.create", "tenant.create", "plan.create"], audit.Select(entry => entry.Action));
         Assert.DoesNotContain(audit, entry => entry.ToString().Contains(key.Text, StringComparison.Ordinal));
     }

@@ -24,7 +24,7 @@ public abstract partial class ManagementContract
         }
         for (var made = 0; made < BulkTenantCount; made += TenantRepository.ImportMax)
         {
-            AssertSuccess(await app.Tenants.CreateAsync(TestApp.Actor, Batch(made), Token));
+            AssertSuccess(await app.Tenants.CreateAsync(TestApp.Actor, Batch(made), Cancel));
         }
         LogElapsed("imported");
 
@@ -37,7 +37,7 @@ public abstract partial class ManagementContract
 
         Assert.Equal(BulkTenantCount, listed.Distinct(StringComparer.Ordinal).Count());
         Assert.Equal(BulkTenantCount, listed.Count);
-        var digest = await app.Feed.GetDigestAsync(Edge, Token);
+        var digest = await app.Feed.GetDigestAsync(Edge, Cancel);
         Assert.Equal(BulkTenantCount + 1, digest.Entries);
         Assert.Equal(digest, changes.Digest);
         Assert.Equal(digest, snapshot.Digest);
@@ -53,7 +53,7 @@ public abstract partial class ManagementContract
         IReadOnlyList<TenantView> page;
         do
         {
-            page = await app.Tenants.ListAsync(listed.LastOrDefault(), TenantRepository.PageMax, null, Token);
+            page = await app.Tenants.ListAsync(listed.LastOrDefault(), TenantRepository.PageMax, null, Cancel);
             listed.AddRange(page.Select(tenant => tenant.Id));
         }
         while (page.Count > 0);

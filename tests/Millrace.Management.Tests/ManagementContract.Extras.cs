@@ -21,7 +21,7 @@ public abstract partial class ManagementContract
         {
             Endpoints = [Endpoint],
             SigningPairs = [new UrlSigningPair("one", PairKey, PairKey)],
-        }, null, Token));
+        }, null, Cancel));
 
         var edge = await ReadExtrasAsync(app, Edge);
         var sender = await ReadExtrasAsync(app, Sender);
@@ -40,14 +40,14 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var tenant = await CreateTenantAsync(app);
         AssertSuccess(await app.Extras.UpdateAsync(
-            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
+            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Cancel));
 
         await using var db = app.Connector.Open();
-        var stored = (await db.Tenants.AsNoTracking().SingleAsync(row => row.Id == tenant.Id, Token)).Extras!;
+        var stored = (await db.Tenants.AsNoTracking().SingleAsync(row => row.Id == tenant.Id, Cancel)).Extras!;
 
         Assert.DoesNotContain("whsec", Encoding.Latin1.GetString(stored), StringComparison.Ordinal);
         Assert.Equal(
-            Secret, Assert.Single(AssertSuccess(await app.Extras.FindAsync(tenant.Id, Token)).Endpoints).Secrets[0]);
+            Secret, Assert.Single(AssertSuccess(await app.Extras.FindAsync(tenant.Id, Cancel)).Endpoints).Secrets[0]);
     }
 
     [Fact]
@@ -56,15 +56,15 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var (tenant, thief) = (await CreateTenantAsync(app), await CreateTenantAsync(app, "Thief"));
         AssertSuccess(await app.Extras.UpdateAsync(
-            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Token));
+            TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [Endpoint] }, null, Cancel));
         await using (var db = app.Connector.Open())
         {
-            var rows = await db.Tenants.ToDictionaryAsync(row => row.Id, Token);
+            var rows = await db.Tenants.ToDictionaryAsync(row => row.Id, Cancel);
             rows[thief.Id].Extras = rows[tenant.Id].Extras;
-            await db.SaveChangesAsync(Token);
+            await db.SaveChangesAsync(Cancel);
         }
 
-        await Assert.ThrowsAsync<InvalidDataException>(() => app.Extras.FindAsync(thief.Id, Token));
+        await Assert.ThrowsAsync<InvalidDataException>(() => app.Extras.FindAsync(thief.Id, Cancel));
         var told = await Assert.ThrowsAsync<IdentityFeedException>(() => FollowAsync(app));
 
         Assert.Contains("SealFile", told.Message, StringComparison.Ordinal);
@@ -82,9 +82,9 @@ public abstract partial class ManagementContract
         AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, extras => extras with
         {
             Presets = new Dictionary<string, string> { ["card"] = given },
-        }, null, Token));
+        }, null, Cancel));
 
-        Assert.Equal(stored, AssertSuccess(await app.Extras.FindAsync(tenant.Id, Token)).Presets["card"]);
+        Assert.Equal(stored, AssertSuccess(await app.Extras.FindAsync(tenant.Id, Cancel)).Presets["card"]);
     }
 
     [Fact]
@@ -92,12 +92,12 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var (one, two) = (await CreateTenantAsync(app), await CreateTenantAsync(app, "Two"));
-        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Token));
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, one.Id, WithHost("img.example.com"), null, Cancel));
 
-        var taken = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
+        var taken = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Cancel);
         AssertSuccess(
-            await app.Extras.UpdateAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Token));
-        var free = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Token);
+            await app.Extras.UpdateAsync(TestApp.Actor, one.Id, extras => extras with { Hosts = [] }, null, Cancel));
+        var free = await app.Extras.UpdateAsync(TestApp.Actor, two.Id, WithHost("img.example.com"), null, Cancel);
 
         AssertRejected(ManagementErrorCode.Conflict, taken);
         AssertSuccess(free);
@@ -137,10 +137,10 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var tenant = await CreateTenantAsync(app);
 
-        var outcome = await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, _ => extras, null, Token);
+        var outcome = await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, _ => extras, null, Cancel);
 
         AssertRejected(ManagementErrorCode.Invalid, outcome);
-        Assert.Equal(tenant, AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Token)));
+        Assert.Equal(tenant, AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Cancel)));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public abstract partial class ManagementContract
 
         var outcome = await app.Extras.UpdateAsync(
             TestApp.Actor, tenant.Id, extras => extras with { Endpoints = [.. endpoints], Sources = [.. sources] },
-            null, Token);
+            null, Cancel);
 
         AssertRejected(ManagementErrorCode.Limit, outcome);
     }
@@ -165,7 +165,7 @@ public abstract partial class ManagementContract
 
     private static async Task<TenantExtras> ReadExtrasAsync(TestApp app, IdentityReader reader)
     {
-        var page = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token);
+        var page = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Cancel);
         return Assert.Single(page.Entries.OfType<TenantEntry>()).Extras!;
     }
 }

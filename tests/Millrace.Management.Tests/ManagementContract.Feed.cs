@@ -11,10 +11,10 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync(settings: ("PollInterval", "00:00:10"));
         var head = (await FollowAsync(app)).AppliedRevision;
 
-        var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Cancel).AsTask();
         await Task.Yield();
         var tenant = await CreateTenantAsync(app);
-        var page = await waiting.WaitAsync(TimeSpan.FromSeconds(9), Token);
+        var page = await waiting.WaitAsync(TimeSpan.FromSeconds(9), Cancel);
 
         Assert.Equal(tenant.Id, Assert.IsType<TenantEntry>(Assert.Single(page.Entries)).Tenant);
         Assert.Equal(tenant.Revision, page.Reaches);
@@ -26,7 +26,7 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         var head = (await FollowAsync(app)).AppliedRevision;
 
-        var page = await app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromMilliseconds(50), Token);
+        var page = await app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromMilliseconds(50), Cancel);
 
         Assert.Empty(page.Entries);
         Assert.Equal((head, head, false), (page.Reaches, page.Head, page.NeedsSnapshot));
@@ -37,7 +37,7 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
 
-        var page = await app.Feed.GetChangesAsync(Edge, 1_000_000, TimeSpan.Zero, Token);
+        var page = await app.Feed.GetChangesAsync(Edge, 1_000_000, TimeSpan.Zero, Cancel);
 
         Assert.True(page.NeedsSnapshot);
         Assert.Empty(page.Entries);
@@ -51,11 +51,11 @@ public abstract partial class ManagementContract
         var own = (await FollowAsync(app)).Position;
         var other = own with { History = own.History![..^1] + (own.History[^1] == '0' ? '1' : '0') };
 
-        var stranger = await app.Feed.GetChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Token);
+        var stranger = await app.Feed.GetChangesAsync(Edge, other, TimeSpan.FromSeconds(30), Cancel);
         var missing = await app.Feed.GetChangesAsync(
-            Edge, own with { History = "1000-0a" }, TimeSpan.FromSeconds(30), Token);
+            Edge, own with { History = "1000-0a" }, TimeSpan.FromSeconds(30), Cancel);
         await CreateKeyAsync(app, tenant.Id);
-        var followed = await app.Feed.GetChangesAsync(Edge, own, TimeSpan.Zero, Token);
+        var followed = await app.Feed.GetChangesAsync(Edge, own, TimeSpan.Zero, Cancel);
 
         Assert.True(stranger.NeedsSnapshot);
         Assert.True(missing.NeedsSnapshot);
@@ -71,19 +71,19 @@ public abstract partial class ManagementContract
         var tenant = await CreateTenantAsync(app);
         var key = await CreateKeyAsync(app, tenant.Id);
         var old = await FollowAsync(app);
-        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Cancel));
         var recent = await FollowAsync(app);
 
         Time.Advance(TimeSpan.FromHours(2));
-        await app.Housekeeping.RunOnceAsync(Token);
-        var oldPage = await app.Feed.GetChangesAsync(Edge, old.AppliedRevision, TimeSpan.Zero, Token);
-        var recentPage = await app.Feed.GetChangesAsync(Edge, recent.AppliedRevision, TimeSpan.Zero, Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
+        var oldPage = await app.Feed.GetChangesAsync(Edge, old.AppliedRevision, TimeSpan.Zero, Cancel);
+        var recentPage = await app.Feed.GetChangesAsync(Edge, recent.AppliedRevision, TimeSpan.Zero, Cancel);
 
         Assert.True(oldPage.NeedsSnapshot);
         Assert.False(recentPage.NeedsSnapshot);
-        Assert.Empty(await app.Keys.ListAsync(tenant.Id, Token));
+        Assert.Empty(await app.Keys.ListAsync(tenant.Id, Cancel));
         var fresh = await SnapshotAsync(app);
-        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), fresh.Digest);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Cancel), fresh.Digest);
     }
 
     [Fact]
@@ -93,10 +93,10 @@ public abstract partial class ManagementContract
         for (var batch = 0; batch < 3; batch++)
         {
             AssertSuccess(await app.Tenants.CreateAsync(
-                TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 999)], Token));
+                TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 999)], Cancel));
         }
 
-        var first = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var first = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Cancel);
         var changes = await FollowAsync(app);
         var snapshot = await SnapshotAsync(app);
 
@@ -104,7 +104,7 @@ public abstract partial class ManagementContract
         Assert.True(first.Reaches < first.Head);
         Assert.Equal(first.Entries[^1].Revision, first.Reaches);
         Assert.Equal(2_998, changes.Count);
-        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), changes.Digest);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Cancel), changes.Digest);
         Assert.Equal(changes.Digest, snapshot.Digest);
     }
 
@@ -116,26 +116,26 @@ public abstract partial class ManagementContract
         for (var batch = 0; batch < 2; batch++)
         {
             tenants.AddRange(AssertSuccess(await app.Tenants.CreateAsync(
-                TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 600)], Token)));
+                TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 600)], Cancel)));
         }
         await using (var db = app.Connector.Open())
         {
             foreach (var row in db.Tenants) row.Overrides = """{"burst":7}""";
-            await db.SaveChangesAsync(Token);
+            await db.SaveChangesAsync(Cancel);
         }
         var table = await FollowAsync(app);
 
-        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Cancel));
         var reaches = table.AppliedRevision;
         for (var rounds = 0; rounds < 3; rounds++)
         {
-            var page = IdentityPages.Split(await app.Feed.GetChangesAsync(Edge, reaches, TimeSpan.Zero, Token)).First();
+            var page = IdentityPages.Split(await app.Feed.GetChangesAsync(Edge, reaches, TimeSpan.Zero, Cancel)).First();
             table.Apply(page);
             Assert.True(page.Reaches > reaches || page.Reaches == page.Head);
             reaches = page.Reaches;
         }
 
-        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), table.Digest);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Cancel), table.Digest);
     }
 
     [Fact]
@@ -143,12 +143,12 @@ public abstract partial class ManagementContract
     {
         var (one, two) = (await OpenWithPlanAsync(Time), await OpenAsync(Time));
         async Task<int> AskAsync(TestApp app, string edge) => (await app.Feed.GetChangesAsync(
-            new IdentityReader(edge, IdentityRole.Edge), 0, TimeSpan.Zero, Token)).LiveEdges;
+            new IdentityReader(edge, IdentityRole.Edge), 0, TimeSpan.Zero, Cancel)).LiveEdges;
 
         var alone = await AskAsync(one, "edge-a");
         await AskAsync(two, "edge-b");
         await AskAsync(two, "edge-c");
-        await one.Feed.GetChangesAsync(Sender, 0, TimeSpan.Zero, Token);
+        await one.Feed.GetChangesAsync(Sender, 0, TimeSpan.Zero, Cancel);
         Time.Advance(TimeSpan.FromSeconds(20));
         var three = await AskAsync(one, "edge-a");
         Time.Advance(TimeSpan.FromSeconds(50));
@@ -164,7 +164,7 @@ public abstract partial class ManagementContract
         var stays = new IdentityReader("edge-a", IdentityRole.Edge);
         var leaves = stays with { Id = "edge-b" };
         async Task<int> AskAsync(TestApp app, IdentityReader edge) =>
-            (await app.Feed.GetChangesAsync(edge, 0, TimeSpan.Zero, Token)).LiveEdges;
+            (await app.Feed.GetChangesAsync(edge, 0, TimeSpan.Zero, Cancel)).LiveEdges;
 
         await AskAsync(one, stays);
         var both = await AskAsync(two, leaves);
@@ -181,7 +181,7 @@ public abstract partial class ManagementContract
     private static async Task<IdentityTable> SnapshotAsync(TestApp app)
     {
         var table = new IdentityTable();
-        await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Token)) table.Apply(page);
+        await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Cancel)) table.Apply(page);
         return table;
     }
 }

@@ -13,12 +13,12 @@ public abstract partial class ManagementContract
         var tenant = await CreateTenantAsync(app);
 
         var key = await CreateKeyAsync(app, tenant.Id);
-        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token);
+        var found = await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Cancel);
 
         Assert.True(ApiKeyFormat.IsWellFormed(key.Text));
         Assert.Equal([typeof(KeyEntry), typeof(TenantEntry), typeof(PlanEntry)], found.Select(each => each.GetType()));
         Assert.DoesNotContain(key.Text, key.ToString(), StringComparison.Ordinal);
-        Assert.Equal([key.Key], await app.Keys.ListAsync(tenant.Id, Token));
+        Assert.Equal([key.Key], await app.Keys.ListAsync(tenant.Id, Cancel));
         Assert.DoesNotContain(await ReadAuditLogAsync(app), entry => entry.ToString().Contains(key.Text[3..20]));
     }
 
@@ -31,12 +31,12 @@ public abstract partial class ManagementContract
         await CreateKeyAsync(app, tenant.Id, Time.GetUtcNow() + TimeSpan.FromHours(1));
         var request = new KeyRequest("", KeyScopes.Convert, null);
 
-        var third = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
-        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, first.Key.Id, Token));
-        var afterRevocation = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
-        var full = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
+        var third = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Cancel);
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, first.Key.Id, Cancel));
+        var afterRevocation = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Cancel);
+        var full = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Cancel);
         Time.Advance(TimeSpan.FromHours(2));
-        var afterEnd = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
+        var afterEnd = await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Cancel);
 
         AssertRejected(ManagementErrorCode.Limit, third);
         AssertSuccess(afterRevocation);
@@ -52,7 +52,7 @@ public abstract partial class ManagementContract
         var old = await CreateKeyAsync(app, tenant.Id);
 
         var fresh = AssertSuccess(await app.Keys.RotateAsync(
-            TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Token));
+            TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Cancel));
 
         var table = await FollowAsync(app);
         KeyStatus At(NewKey key, TimeSpan after) =>
@@ -72,9 +72,9 @@ public abstract partial class ManagementContract
         var old = await CreateKeyAsync(app, tenant.Id, end);
 
         var fresh = AssertSuccess(await app.Keys.RotateAsync(
-            TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Token));
+            TestApp.Actor, tenant.Id, old.Key.Id, TimeSpan.FromDays(1), Cancel));
 
-        var listed = await app.Keys.ListAsync(tenant.Id, Token);
+        var listed = await app.Keys.ListAsync(tenant.Id, Cancel);
         Assert.Equal(end, listed.Single(key => key.Id == old.Key.Id).ExpiresAt);
         Assert.Equal(end, fresh.Key.ExpiresAt);
         var table = await FollowAsync(app);
@@ -89,14 +89,14 @@ public abstract partial class ManagementContract
         var key = await CreateKeyAsync(app, tenant.Id);
         var table = await FollowAsync(app);
 
-        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
-        var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Token);
-        var before = await app.Feed.GetDigestAsync(Edge, Token);
-        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Cancel));
+        var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Cancel);
+        var before = await app.Feed.GetDigestAsync(Edge, Cancel);
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Key.Id, Cancel));
 
         Assert.True(Assert.IsType<KeyEntry>(Assert.Single(page.Entries)).IsRemoved);
-        Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Token));
-        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token));
+        Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Cancel));
+        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Cancel));
         await AssertConsistentAsync(app);
     }
 
@@ -109,10 +109,10 @@ public abstract partial class ManagementContract
         var key = await CreateKeyAsync(app, tenant.Id);
 
         AssertRejected(
-            ManagementErrorCode.NotFound, await app.Keys.RevokeAsync(TestApp.Actor, stranger.Id, key.Key.Id, Token));
+            ManagementErrorCode.NotFound, await app.Keys.RevokeAsync(TestApp.Actor, stranger.Id, key.Key.Id, Cancel));
         AssertRejected(ManagementErrorCode.NotFound, await app.Keys.RotateAsync(
-            TestApp.Actor, stranger.Id, key.Key.Id, TimeSpan.Zero, Token));
-        Assert.Empty(await app.Keys.ListAsync(stranger.Id, Token));
+            TestApp.Actor, stranger.Id, key.Key.Id, TimeSpan.Zero, Cancel));
+        Assert.Empty(await app.Keys.ListAsync(stranger.Id, Cancel));
     }
 
     [Fact]
@@ -121,13 +121,13 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync(Time);
         var tenant = await CreateTenantAsync(app);
         async Task<Result<NewKey, ManagementError>> Try(KeyRequest request) =>
-            await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Token);
+            await app.Keys.CreateAsync(TestApp.Actor, tenant.Id, request, Cancel);
 
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.None, null)));
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("", (KeyScopes)128, null)));
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("", KeyScopes.All, Time.GetUtcNow())));
         AssertRejected(ManagementErrorCode.Invalid, await Try(new("a\0", KeyScopes.All, null)));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
         AssertRejected(ManagementErrorCode.Conflict, await Try(new("", KeyScopes.All, null)));
     }
 }

@@ -17,7 +17,7 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync(Time);
         var tenant = (await CreateTenantAsync(app)).Id;
         var table = await FollowAsync(app);
-        var waiting = app.PurgeFeed.GetPurgesAsync(Edge, 0, TimeSpan.FromSeconds(30), Token);
+        var waiting = app.PurgeFeed.GetPurgesAsync(Edge, 0, TimeSpan.FromSeconds(30), Cancel);
 
         var purge = await PurgeAsync(app, tenant, "https://example.com/a.jpg");
 
@@ -25,7 +25,7 @@ public abstract partial class ManagementContract
         Assert.Equal(purge.Position, received.Position);
         Assert.Equal(PurgeScope.Create(tenant, "https://example.com/a.jpg", null).ToString(), $"{received.Scope}");
         Assert.Empty(await ReadPurgesAsync(app, purge.Position));
-        Assert.Empty((await app.Feed.GetChangesAsync(Edge, table.Position, TimeSpan.Zero, Token)).Entries);
+        Assert.Empty((await app.Feed.GetChangesAsync(Edge, table.Position, TimeSpan.Zero, Cancel)).Entries);
         await AssertConsistentAsync(app);
     }
 
@@ -43,7 +43,7 @@ public abstract partial class ManagementContract
         AssertSuccess(await PurgeOwnAsync(busy));
 
         Task<Result<CachePurge, ManagementError>> PurgeOwnAsync(string tenant) =>
-            app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: true, Token);
+            app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: true, Cancel);
     }
 
     [Fact]
@@ -54,13 +54,13 @@ public abstract partial class ManagementContract
         var positions = new List<long>();
         for (var number = 0; number < 5; number++) positions.Add((await PurgeAsync(app, tenant, "a")).Position);
 
-        await app.Housekeeping.RunOnceAsync(Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
 
         Assert.Equal(
             [(positions[3], true), (positions[4], false)],
             (await ReadPurgesAsync(app, positions[0])).Select(purge => (purge.Position, purge.Scope is null)));
         Assert.NotNull(Assert.Single(await ReadPurgesAsync(app, positions[3])).Scope);
-        Assert.Equal(2, await app.Connector.ReadAsync(db => db.Purges.CountAsync(Token)));
+        Assert.Equal(2, await app.Connector.ReadAsync(db => db.Purges.CountAsync(Cancel)));
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public abstract partial class ManagementContract
                     Tenant = busy,
                     Scope = $"{first.Scope}"
                 }));
-            return db.SaveChangesAsync(Token);
+            return db.SaveChangesAsync(Cancel);
         });
 
         await PurgeAsync(app, busy, "b");
@@ -89,7 +89,7 @@ public abstract partial class ManagementContract
         Assert.Equal(PurgeRepository.TenantRowsMax, rest.Count);
         Assert.Equal(PurgeScope.Create(busy, null, null).ToString(), $"{rest[0].Scope}");
         Assert.All(rest.Skip(1), purge => Assert.NotEmpty(purge.Scope!.Sources));
-        var all = await app.PurgeFeed.GetPurgesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var all = await app.PurgeFeed.GetPurgesAsync(Edge, 0, TimeSpan.Zero, Cancel);
         Assert.Equal(($"{others.Scope}", rest[0].Position), ($"{all.Purges[0].Scope}", all.Purges[1].Position));
         Assert.True(all.HasMore);
     }
@@ -102,10 +102,10 @@ public abstract partial class ManagementContract
 
         await PurgeOriginalsAsync(app, tenant, 3);
 
-        AssertSuccess(await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: true, Token));
+        AssertSuccess(await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: true, Cancel));
         Assert.Equal(4, (await ReadPurgesAsync(app, 0)).Count);
         Assert.Equal(2, await app.Connector.ReadAsync(
-            db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Token)));
+            db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Cancel)));
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public abstract partial class ManagementContract
         OriginalPurge[] purges =
             [.. Enumerable.Range(0, 1_200).Select(n => new OriginalPurge("a", "original:///a", $"{n}"))];
 
-        foreach (var batch in purges.Chunk(400)) Assert.Equal(400, await app.Originals.PurgeAsync(Edge, batch, Token));
+        foreach (var batch in purges.Chunk(400)) Assert.Equal(400, await app.Originals.PurgeAsync(Edge, batch, Cancel));
 
         List<CachePurge> read = [];
         while (await ReadPurgesAsync(app, read.LastOrDefault()?.Position ?? 0) is { Count: > 0 } page)
@@ -124,7 +124,7 @@ public abstract partial class ManagementContract
             purges.Select(purge => $"{PurgeScope.Create(purge.Tenant, purge.Source, purge.Tag)}"),
             read.Select(purge => $"{purge.Scope}"));
         Assert.Equal(2, await app.Connector.ReadAsync(
-            db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Token)));
+            db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Cancel)));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public abstract partial class ManagementContract
         await PurgeOriginalsAsync(app, tenant, 4);
         var all = (await ReadPurgesAsync(app, 0)).Select(purge => (purge.Position, $"{purge.Scope}")).ToList();
 
-        await app.Housekeeping.RunOnceAsync(Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
 
         // A reader at a dropped position must not look like a restored database.
         Assert.Equal(2, (await ReadPurgesAsync(app, all[1].Position)).Count);
@@ -158,12 +158,12 @@ public abstract partial class ManagementContract
     private static async Task PurgeOriginalsAsync(TestApp app, string tenant, int count)
     {
         for (var version = 0; version < count; version++)
-            await app.Originals.PurgeAsync(Edge, [new(tenant, "original:///a.jpg", $"{version}")], Token);
+            await app.Originals.PurgeAsync(Edge, [new(tenant, "original:///a.jpg", $"{version}")], Cancel);
     }
 
     private static async Task<CachePurge> PurgeAsync(TestApp app, string tenant, string? source) => AssertSuccess(
-        await app.Purges.AddAsync(TestApp.Actor, tenant, new() { Source = source }, isRateLimited: false, Token));
+        await app.Purges.AddAsync(TestApp.Actor, tenant, new() { Source = source }, isRateLimited: false, Cancel));
 
     private static async Task<IReadOnlyList<CachePurge>> ReadPurgesAsync(TestApp app, long after) =>
-        (await app.PurgeFeed.GetPurgesAsync(Edge, after, TimeSpan.Zero, Token)).Purges;
+        (await app.PurgeFeed.GetPurgesAsync(Edge, after, TimeSpan.Zero, Cancel)).Purges;
 }

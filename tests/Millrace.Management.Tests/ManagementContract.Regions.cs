@@ -15,17 +15,17 @@ public abstract partial class ManagementContract
         var us = await CreateRegionAsync(app, "us");
         await CreateRegionAsync(app, "eu");
 
-        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "us", Token));
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "us", Cancel));
 
-        var all = await app.Regions.ListAsync(includeRemoved: true, Token);
+        var all = await app.Regions.ListAsync(includeRemoved: true, Cancel);
         Assert.Equal(["us", "eu"], all.Select(region => region.Name));
         Assert.Equal(SettingsOf("us"), new RegionSettings(all[0].PublicUrl, all[0].Store, all[0].Ledger));
         Assert.NotNull(all[0].RemovedAt);
-        Assert.Equal("eu", Assert.Single(await app.Regions.ListAsync(includeRemoved: false, Token)).Name);
+        Assert.Equal("eu", Assert.Single(await app.Regions.ListAsync(includeRemoved: false, Cancel)).Name);
         Assert.Equal([new RegionInfo("eu", SettingsOf("eu").PublicUrl)], (await FollowAsync(app)).RegionView.Regions);
-        Assert.Null(await app.Regions.AuthenticateAsync(us, Time.GetUtcNow(), Token));
+        Assert.Null(await app.Regions.AuthenticateAsync(us, Time.GetUtcNow(), Cancel));
         AssertRejected(
-            ManagementErrorCode.Conflict, await app.Regions.CreateAsync(TestApp.Actor, "us", SettingsOf("us"), Token));
+            ManagementErrorCode.Conflict, await app.Regions.CreateAsync(TestApp.Actor, "us", SettingsOf("us"), Cancel));
         Assert.DoesNotContain(await ReadAuditLogAsync(app), entry => entry.ToString().Contains(us));
         await AssertConsistentAsync(app);
     }
@@ -37,13 +37,13 @@ public abstract partial class ManagementContract
         var old = await CreateRegionAsync(app, "eu");
         var (now, overlap) = (Time.GetUtcNow(), TimeSpan.FromHours(1));
 
-        var fresh = AssertSuccess(await app.Regions.RotateAsync(TestApp.Actor, "eu", overlap, Token)).Credential;
+        var fresh = AssertSuccess(await app.Regions.RotateAsync(TestApp.Actor, "eu", overlap, Cancel)).Credential;
 
-        Assert.Equal("eu", await app.Regions.AuthenticateAsync(old, now + (overlap / 2), Token));
-        Assert.Null(await app.Regions.AuthenticateAsync(old, now + overlap, Token));
-        Assert.Equal("eu", await app.Regions.AuthenticateAsync(fresh, now + overlap, Token));
-        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
-        Assert.Null(await app.Regions.AuthenticateAsync(old, now, Token));
+        Assert.Equal("eu", await app.Regions.AuthenticateAsync(old, now + (overlap / 2), Cancel));
+        Assert.Null(await app.Regions.AuthenticateAsync(old, now + overlap, Cancel));
+        Assert.Equal("eu", await app.Regions.AuthenticateAsync(fresh, now + overlap, Cancel));
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Cancel));
+        Assert.Null(await app.Regions.AuthenticateAsync(old, now, Cancel));
     }
 
     [Fact]
@@ -75,14 +75,14 @@ public abstract partial class ManagementContract
         {
             Endpoints = [Endpoint],
             SigningPairs = [new UrlSigningPair("one", PairKey, PairKey)],
-        }, null, Token));
+        }, null, Cancel));
 
         foreach (var region in new[] { "eu", "us" })
         {
             var reader = Sender with { Region = region };
-            var found = await app.Feed.FindKeyAsync(reader, KeyHash.Compute(key.Text), Token);
-            var snapshot = await app.Feed.ReadSnapshotAsync(reader, Token).SingleAsync(Token);
-            var changes = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token);
+            var found = await app.Feed.FindKeyAsync(reader, KeyHash.Compute(key.Text), Cancel);
+            var snapshot = await app.Feed.ReadSnapshotAsync(reader, Cancel).SingleAsync(Cancel);
+            var changes = await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Cancel);
             foreach (var entries in new[] { found, snapshot.Entries, changes.Entries })
             {
                 var extras = entries.OfType<TenantEntry>().Single().Extras!;
@@ -100,11 +100,11 @@ public abstract partial class ManagementContract
         var tenant = await CreateTenantAsync(app);
         AssertSuccess(await SetRegionsAsync(app, tenant.Id, "us", "eu"));
 
-        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "us", Token));
-        AssertRejected(ManagementErrorCode.Conflict, await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
-        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
-        var restored = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "us", Cancel));
+        AssertRejected(ManagementErrorCode.Conflict, await app.Regions.RemoveAsync(TestApp.Actor, "eu", Cancel));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Cancel));
+        var restored = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
         Assert.Equal(["eu", "us"], restored.Regions);
         AssertRejected(ManagementErrorCode.Invalid, await SetRegionsAsync(app, tenant.Id, "us"));
@@ -120,9 +120,9 @@ public abstract partial class ManagementContract
         foreach (var name in new[] { "eu", "us" }) await CreateRegionAsync(app, name);
         var tenant = await CreateTenantAsync(app);
         AssertSuccess(await SetRegionsAsync(app, tenant.Id, "eu"));
-        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
-        AssertRejected(ManagementErrorCode.Conflict, await app.Regions.RemoveAsync(TestApp.Actor, "eu", Token));
+        AssertRejected(ManagementErrorCode.Conflict, await app.Regions.RemoveAsync(TestApp.Actor, "eu", Cancel));
     }
 
     private static RegionSettings SettingsOf(string region) => new(
@@ -130,17 +130,17 @@ public abstract partial class ManagementContract
         new RegionLedger(null, "ledger", "eu-west-1"));
 
     private static async Task<string> CreateRegionAsync(TestApp app, string name) =>
-        AssertSuccess(await app.Regions.CreateAsync(TestApp.Actor, name, SettingsOf(name), Token)).Credential;
+        AssertSuccess(await app.Regions.CreateAsync(TestApp.Actor, name, SettingsOf(name), Cancel)).Credential;
 
     private static Task<Result<TenantView, ManagementError>> SetRegionsAsync(
         TestApp app, string tenant, params string[] regions) =>
-        app.Tenants.UpdateAsync(TestApp.Actor, tenant, new TenantChange { Regions = regions }, null, Token);
+        app.Tenants.UpdateAsync(TestApp.Actor, tenant, new TenantChange { Regions = regions }, null, Cancel);
 
     private static async Task<List<int>> CountEdgesAsync(TestApp app, IdentityReader[] readers)
     {
         var counts = new List<int>();
         foreach (var reader in readers)
-            counts.Add((await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Token)).LiveEdges);
+            counts.Add((await app.Feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Cancel)).LiveEdges);
         return counts;
     }
 }

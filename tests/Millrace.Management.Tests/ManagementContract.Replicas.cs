@@ -21,11 +21,11 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Open_Concurrently_MigratesOnce()
     {
-        var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Token)));
+        var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => OpenAsync(), Cancel)));
 
-        foreach (var app in apps) await app.Feed.GetDigestAsync(Edge, Token);
-        AssertSuccess(await apps[7].Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
-        Assert.NotNull((await apps[0].Plans.FindAsync(Plan, Token)).Value);
+        foreach (var app in apps) await app.Feed.GetDigestAsync(Edge, Cancel);
+        AssertSuccess(await apps[7].Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Cancel));
+        Assert.NotNull((await apps[0].Plans.FindAsync(Plan, Cancel)).Value);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public abstract partial class ManagementContract
         await using (var db = app.Connector.Open())
         {
             await db.Database.ExecuteSqlAsync(
-                $"""INSERT INTO "__EFMigrationsHistory" VALUES ('99990101000000_Later', '99.0.0')""", Token);
+                $"""INSERT INTO "__EFMigrationsHistory" VALUES ('99990101000000_Later', '99.0.0')""", Cancel);
         }
 
         var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => OpenAsync());
@@ -65,18 +65,18 @@ public abstract partial class ManagementContract
             var won = 0;
             for (var change = 0; change < 25; change++)
             {
-                var seen = AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Token));
+                var seen = AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Cancel));
                 var next = int.TryParse(seen.Name, out var number) ? number + 1 : 1;
                 var outcome = await app.Tenants.UpdateAsync(
-                    TestApp.Actor, tenant.Id, new TenantChange { Name = $"{next}" }, seen.Revision, Token);
+                    TestApp.Actor, tenant.Id, new TenantChange { Name = $"{next}" }, seen.Revision, Cancel);
                 if (outcome.Error is null) won++;
                 else AssertRejected(ManagementErrorCode.Outdated, outcome);
             }
             return won;
-        }, Token))));
+        }, Cancel))));
 
         // Each successful update incremented the previous value, so the final value shows that no update was lost.
-        var last = AssertSuccess(await apps[1].Tenants.FindAsync(tenant.Id, Token));
+        var last = AssertSuccess(await apps[1].Tenants.FindAsync(tenant.Id, Cancel));
         Assert.Equal(FormattableString.Invariant($"{won.Sum()}"), last.Name);
         await AssertConsistentAsync(apps[0]);
     }
@@ -90,19 +90,19 @@ public abstract partial class ManagementContract
         var reading = Task.Run(async () =>
         {
             while (!done.IsCancellationRequested) await FollowAsync(apps[1], table);
-        }, Token);
+        }, Cancel);
 
         await Task.WhenAll(apps.SelectMany(app => Enumerable.Range(0, 2).Select(_ => Task.Run(async () =>
         {
             for (var change = 0; change < 25; change++) await CreateTenantAsync(app);
-        }, Token))));
+        }, Cancel))));
         await done.CancelAsync();
         await reading;
         await FollowAsync(apps[1], table);
 
         // If a revision had been committed behind the reader's position, the reader would never have seen it.
         Assert.Equal(101, table.Count);
-        Assert.Equal(await apps[0].Feed.GetDigestAsync(Edge, Token), table.Digest);
+        Assert.Equal(await apps[0].Feed.GetDigestAsync(Edge, Cancel), table.Digest);
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public abstract partial class ManagementContract
 
         var outcomes = await Task.WhenAll(tenants.Select((tenant, index) => Task.Run(
             () => apps[index % 2].Extras.UpdateAsync(
-                TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token), Token)));
+                TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Cancel), Cancel)));
 
         Assert.Single(outcomes, outcome => outcome.Error is null);
         Assert.All(
@@ -129,10 +129,10 @@ public abstract partial class ManagementContract
         var (tenant, other) = (await CreateTenantAsync(app), await CreateTenantAsync(app, "Other"));
         var key = await CreateKeyAsync(app, tenant.Id);
         Time.Advance(TimeSpan.FromMinutes(1));
-        AssertSuccess(await app.Keys.RevokeAsync("alice", tenant.Id, key.Key.Id, Token));
+        AssertSuccess(await app.Keys.RevokeAsync("alice", tenant.Id, key.Key.Id, Cancel));
 
         async Task<IEnumerable<string>> ActionsAsync(AuditFilter filter) =>
-            (await app.Audit.FindAsync(filter, null, 100, Token)).Select(entry => entry.Action);
+            (await app.Audit.FindAsync(filter, null, 100, Cancel)).Select(entry => entry.Action);
 
         Assert.Equal(["key.revoke", "key.create", "tenant.create"], await ActionsAsync(new() { Tenant = tenant.Id }));
         Assert.Equal(["tenant.create"], await ActionsAsync(new() { Tenant = other.Id }));
@@ -155,7 +155,7 @@ public abstract partial class ManagementContract
         await using (var db = app.Connector.Open())
         {
             var refused = await Assert.ThrowsAnyAsync<Exception>(
-                () => db.Database.ExecuteSqlRawAsync(sql, Token));
+                () => db.Database.ExecuteSqlRawAsync(sql, Cancel));
             Assert.Contains("only added to", refused.Message, StringComparison.Ordinal);
         }
 
@@ -167,14 +167,14 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         AssertSuccess(await app.Tenants.CreateAsync(
-            TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 25)], Token));
+            TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 25)], Cancel));
         for (var number = 0; number < 25; number++) await CreateTenantAsync(app);
 
         var all = new List<AuditEntry>();
         IReadOnlyList<AuditEntry> page;
         do
         {
-            page = await app.Audit.ListAsync(all.Count == 0 ? null : all[^1].Mark, null, 7, Token);
+            page = await app.Audit.ListAsync(all.Count == 0 ? null : all[^1].Mark, null, 7, Cancel);
             all.AddRange(page);
         }
         while (page.Count > 0);

@@ -17,7 +17,7 @@ public abstract partial class ManagementContract
         await ReportAsync(replica, "a", "eu", SampleReports.Create("a", start, good: 600, bad: 4));
         await ReportAsync(app, "b", "eu", SampleReports.Create("b", start, good: 390, bad: 6));
 
-        var regions = await replica.Overviews.ReadAsync(Token);
+        var regions = await replica.Overviews.ReadAsync(Cancel);
 
         var (eu, us) = (regions[0], regions[1]);
         Assert.Equal(("degraded", "unknown"), (eu.State, us.State));
@@ -28,23 +28,23 @@ public abstract partial class ManagementContract
         Assert.True(us is { Traffic: null, Queue: null, Workers: null, Availability: [] });
 
         Time.Advance(TimeSpan.FromMinutes(7));
-        eu = (await app.Overviews.ReadAsync(Token))[0];
+        eu = (await app.Overviews.ReadAsync(Cancel))[0];
         Assert.True(eu is { State: "silent", Traffic: null, Queue: null, Workers: null });
         Assert.Equal(start, eu.ReportedAt);
 
         // Edge a restarts, and edge b remains missing until it shuts down normally.
         await ReportAsync(app, "a2", "eu", SampleReports.Create("a", Time.GetUtcNow(), good: 50));
-        eu = (await app.Overviews.ReadAsync(Token))[0];
+        eu = (await app.Overviews.ReadAsync(Cancel))[0];
         Assert.Equal([("a", true), ("b", false)], eu.Edges.Select(edge => (edge.Name, edge.Reporting)));
         Assert.Equal([50, 1040, 1040], eu.Availability.Select(window => window.Good));
         Assert.Equal("degraded", eu.State);
         var leaving = new IdentityReader("b", IdentityRole.Edge) { Region = "eu", IsLeaving = true };
-        await app.Status.ReportAsync(leaving, SampleReports.Create("b", start, good: 390), Token);
-        Assert.Equal("healthy", (await app.Overviews.ReadAsync(Token))[0].State);
+        await app.Status.ReportAsync(leaving, SampleReports.Create("b", start, good: 390), Cancel);
+        Assert.Equal("healthy", (await app.Overviews.ReadAsync(Cancel))[0].State);
 
         Time.Advance(TimeSpan.FromDays(31));
         await ReportAsync(app, "a2", "eu", SampleReports.Create("a", Time.GetUtcNow(), good: 5));
-        Assert.Equal([5, 5, 5], (await app.Overviews.ReadAsync(Token))[0].Availability.Select(window => window.Good));
+        Assert.Equal([5, 5, 5], (await app.Overviews.ReadAsync(Cancel))[0].Availability.Select(window => window.Good));
     }
 
     [Fact]
@@ -53,25 +53,25 @@ public abstract partial class ManagementContract
         var app = await OpenAsync(Time);
         var report = SampleReports.WithQuarantinedImage(Time.GetUtcNow());
         Assert.Empty(await ReportAsync(app, "a", null, report));
-        var image = Assert.Single(await app.Quarantine.ListAsync(Token));
+        var image = Assert.Single(await app.Quarantine.ListAsync(Cancel));
 
-        AssertSuccess(await app.Quarantine.ReleaseAsync("ann", image.Id, Token));
-        AssertSuccess(await app.Quarantine.ReleaseAsync("bob", image.Id, Token));
+        AssertSuccess(await app.Quarantine.ReleaseAsync("ann", image.Id, Cancel));
+        AssertSuccess(await app.Quarantine.ReleaseAsync("bob", image.Id, Cancel));
 
         Assert.Equal(
             [new QuarantineRelease(SampleReports.Fingerprint, image.LastAt, "bob")],
             await ReportAsync(app, "b", null, report));
-        Assert.True(Assert.Single(await app.Quarantine.ListAsync(Token)).Releasing);
+        Assert.True(Assert.Single(await app.Quarantine.ListAsync(Cancel)).Releasing);
         Assert.Contains(await ReadAuditLogAsync(app), entry => entry is { Action: "quarantine.release", Actor: "ann" });
         Time.Advance(TimeSpan.FromSeconds(1));
         Assert.Empty(await ReportAsync(app, "a", null, SampleReports.WithQuarantinedImage(Time.GetUtcNow())));
-        Assert.False(Assert.Single(await app.Quarantine.ListAsync(Token)).Releasing);
+        Assert.False(Assert.Single(await app.Quarantine.ListAsync(Cancel)).Releasing);
         Time.Advance(TimeSpan.FromDays(1));
-        AssertRejected(ManagementErrorCode.NotFound, await app.Quarantine.ReleaseAsync("ann", image.Id, Token));
+        AssertRejected(ManagementErrorCode.NotFound, await app.Quarantine.ReleaseAsync("ann", image.Id, Cancel));
         await AssertConsistentAsync(app);
     }
 
     private static async Task<IReadOnlyList<QuarantineRelease>> ReportAsync(
         TestApp app, string id, string? region, EdgeReport report) =>
-        await app.Status.ReportAsync(new(id, IdentityRole.Edge) { Region = region }, report, Token);
+        await app.Status.ReportAsync(new(id, IdentityRole.Edge) { Region = region }, report, Cancel);
 }

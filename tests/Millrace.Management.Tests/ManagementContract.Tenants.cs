@@ -13,7 +13,7 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
 
         var tenants = AssertSuccess(await app.Tenants.CreateAsync(
-            TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 100)], Token));
+            TestApp.Actor, [.. Enumerable.Repeat(new NewTenant("Acme", Plan), 100)], Cancel));
 
         Assert.All(tenants, tenant => Assert.Matches("^t-[a-z0-9]{20,}$", tenant.Id));
         Assert.Equal(100, tenants.DistinctBy(tenant => tenant.Id).Count());
@@ -26,7 +26,7 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         string[] names = ["Acme", "The ACME shop", "50% *off*", "a_b [c]?", "x\\y"];
         var all = AssertSuccess(await app.Tenants.CreateAsync(
-            TestApp.Actor, [.. names.Select(name => new NewTenant(name, Plan))], Token));
+            TestApp.Actor, [.. names.Select(name => new NewTenant(name, Plan))], Cancel));
         (string Text, string[] Names)[] searches =
         [
             ("aCme", names[..2]), ("%", [names[2]]), ("*", [names[2]]), ("_", [names[3]]), ("[c]?", [names[3]]),
@@ -36,7 +36,7 @@ public abstract partial class ManagementContract
         foreach (var (text, expected) in searches)
         {
             var (filter, found) = (new TenantFilter { Search = text }, new List<TenantView>());
-            while (await app.Tenants.SearchAsync(found.LastOrDefault()?.Id, 1, filter, Token) is [var next])
+            while (await app.Tenants.SearchAsync(found.LastOrDefault()?.Id, 1, filter, Cancel) is [var next])
                 found.Add(next);
             Assert.Equivalent(expected, found.Select(tenant => tenant.Name), strict: true);
         }
@@ -48,10 +48,10 @@ public abstract partial class ManagementContract
         var app = await OpenWithPlanAsync();
         string[] names = ["acme", "Bolt", "bolt", "crane", "Dune"];
         AssertSuccess(await app.Tenants.CreateAsync(
-            TestApp.Actor, [.. names.Reverse().Select(name => new NewTenant(name, Plan))], Token));
+            TestApp.Actor, [.. names.Reverse().Select(name => new NewTenant(name, Plan))], Cancel));
         var (filter, found) = (new TenantFilter { OrdersByName = true }, new List<TenantView>());
 
-        while (await app.Tenants.SearchAsync(found.LastOrDefault()?.Id, 1, filter, Token) is [var next])
+        while (await app.Tenants.SearchAsync(found.LastOrDefault()?.Id, 1, filter, Cancel) is [var next])
             found.Add(next);
 
         Assert.Equal(names, found.Select(tenant => tenant.Name), StringComparer.OrdinalIgnoreCase);
@@ -62,9 +62,9 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var (deleted, live) = (await CreateTenantAsync(app), await CreateTenantAsync(app));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, deleted.Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, deleted.Id, null, Cancel));
 
-        var id = AssertSuccess(await new Management.Routes.TenantNames(app.Connector).ResolveAsync("Acme", Token));
+        var id = AssertSuccess(await new Management.Routes.TenantNames(app.Connector).ResolveAsync("Acme", Cancel));
 
         Assert.Equal(live.Id, id);
     }
@@ -73,18 +73,18 @@ public abstract partial class ManagementContract
     public async Task PlanHistory_IncludesPlanChangesAndDeletedTenants()
     {
         var app = await OpenWithPlanAsync(Time);
-        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, "other", TestApp.Terms(), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, "other", TestApp.Terms(), null, Cancel));
         var begun = Time.GetUtcNow();
         var tenants = new List<TenantView>();
         for (var number = 0; number < 5; number++) tenants.Add(await CreateTenantAsync(app));
         Time.Advance(TimeSpan.FromHours(1));
         AssertSuccess(await app.Tenants.UpdateAsync(
-            TestApp.Actor, tenants[1].Id, new TenantChange { Plan = "other" }, null, Token));
+            TestApp.Actor, tenants[1].Id, new TenantChange { Plan = "other" }, null, Cancel));
         Time.Advance(TimeSpan.FromHours(1));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenants[2].Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenants[2].Id, null, Cancel));
 
         var read = new List<TenantPlans>();
-        while (await app.PlanHistory.ReadAsync(read.LastOrDefault()?.Tenant, 2, Token) is { Count: > 0 } page)
+        while (await app.PlanHistory.ReadAsync(read.LastOrDefault()?.Tenant, 2, Cancel) is { Count: > 0 } page)
             read.AddRange(page);
 
         var byTenant = read.ToDictionary(each => each.Tenant);
@@ -108,24 +108,24 @@ public abstract partial class ManagementContract
 
         // Test data is serialized as UTF-8, which cannot represent a lone surrogate.
         var given = name == "lone surrogate" ? "a\uD800b" : name;
-        var outcome = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(given, Plan), Token);
+        var outcome = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(given, Plan), Cancel);
 
         AssertRejected(ManagementErrorCode.Invalid, outcome);
-        Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Token));
+        Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Cancel));
     }
 
     [Fact]
     public async Task CreateTenants_WhenOneIsInvalid_CreatesNone()
     {
         var app = await OpenWithPlanAsync();
-        var before = await app.Feed.GetDigestAsync(Edge, Token);
+        var before = await app.Feed.GetDigestAsync(Edge, Cancel);
 
         var outcome = await app.Tenants.CreateAsync(
-            TestApp.Actor, [new NewTenant("Acme", Plan), new NewTenant("Other", "no-such-plan")], Token);
+            TestApp.Actor, [new NewTenant("Acme", Plan), new NewTenant("Other", "no-such-plan")], Cancel);
 
         AssertRejected(ManagementErrorCode.Invalid, outcome);
-        Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Token));
-        Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Token));
+        Assert.Empty(await app.Tenants.ListAsync(null, 10, null, Cancel));
+        Assert.Equal(before, await app.Feed.GetDigestAsync(Edge, Cancel));
     }
 
     [Fact]
@@ -136,13 +136,13 @@ public abstract partial class ManagementContract
         var change = new TenantChange { Name = "Ähm & Söhne 株式会社 🦉" };
 
         var first = AssertSuccess(
-            await app.Tenants.UpdateAsync(TestApp.Actor, tenant.Id, change, tenant.Revision, Token));
+            await app.Tenants.UpdateAsync(TestApp.Actor, tenant.Id, change, tenant.Revision, Cancel));
         var second = await app.Tenants.UpdateAsync(
-            TestApp.Actor, tenant.Id, new TenantChange { Name = "Late" }, tenant.Revision, Token);
+            TestApp.Actor, tenant.Id, new TenantChange { Name = "Late" }, tenant.Revision, Cancel);
 
         AssertRejected(ManagementErrorCode.Outdated, second);
         Assert.True(first.Revision > tenant.Revision);
-        Assert.Equal(first, AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Token)));
+        Assert.Equal(first, AssertSuccess(await app.Tenants.FindAsync(tenant.Id, Cancel)));
         Assert.Equal(change.Name, first.Name);
     }
 
@@ -156,12 +156,12 @@ public abstract partial class ManagementContract
             (await FollowAsync(app)).Find(KeyHash.Compute(key.Text), Time.GetUtcNow()).Standing;
 
         var live = await StandingAsync();
-        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Cancel));
         var suspended = await StandingAsync();
-        AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Cancel));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
         var deleted = await StandingAsync();
-        AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
         Assert.Equal(
             (KeyStatus.Live, KeyStatus.Suspended, KeyStatus.Void, KeyStatus.Live),
@@ -174,11 +174,11 @@ public abstract partial class ManagementContract
     {
         var app = await OpenWithPlanAsync();
         var tenant = await CreateTenantAsync(app);
-        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Token));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.SuspendAsync(TestApp.Actor, tenant.Id, null, Cancel));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
-        var taken = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
-        var resumed = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
+        var taken = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Cancel));
+        var resumed = AssertSuccess(await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
         Assert.Equal((TenantState.Suspended, TenantState.Active), (taken.State, resumed.State));
     }
@@ -190,21 +190,21 @@ public abstract partial class ManagementContract
         var tenant = await CreateTenantAsync(app);
         var key = await CreateKeyAsync(app, tenant.Id);
         var other = await CreateTenantAsync(app, "Other");
-        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Token));
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Cancel));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
         Time.Advance(TimeSpan.FromDays(29));
-        await app.Housekeeping.RunOnceAsync(Token);
-        var within = await app.Tenants.FindAsync(tenant.Id, Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
+        var within = await app.Tenants.FindAsync(tenant.Id, Cancel);
         Time.Advance(TimeSpan.FromDays(2));
-        await app.Housekeeping.RunOnceAsync(Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
 
         Assert.NotNull(within.Value);
-        AssertRejected(ManagementErrorCode.NotFound, await app.Tenants.FindAsync(tenant.Id, Token));
+        AssertRejected(ManagementErrorCode.NotFound, await app.Tenants.FindAsync(tenant.Id, Cancel));
         AssertRejected(
-            ManagementErrorCode.NotFound, await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Token));
-        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Token));
-        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, other.Id, WithHost("img.example.com"), null, Token));
+            ManagementErrorCode.NotFound, await app.Tenants.ResumeAsync(TestApp.Actor, tenant.Id, null, Cancel));
+        Assert.Empty(await app.Feed.FindKeyAsync(Edge, KeyHash.Compute(key.Text), Cancel));
+        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, other.Id, WithHost("img.example.com"), null, Cancel));
         await AssertConsistentAsync(app);
     }
 
@@ -214,21 +214,21 @@ public abstract partial class ManagementContract
         var time = new JumpingTimeProvider(Time);
         var app = await OpenWithPlanAsync(time, ("ClockRest", "01:00:00"));
         var tenant = await CreateTenantAsync(app);
-        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Token));
+        AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
         Time.Advance(TimeSpan.FromHours(2));
-        await app.Housekeeping.RunOnceAsync(Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
 
         time.Jump(TimeSpan.FromDays(365));
-        await app.Housekeeping.RunOnceAsync(Token);
-        var afterJump = await app.Tenants.FindAsync(tenant.Id, Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
+        var afterJump = await app.Tenants.FindAsync(tenant.Id, Cancel);
         Time.Advance(TimeSpan.FromMinutes(50));
         time.Jump(TimeSpan.FromDays(-365));
-        await app.Housekeeping.RunOnceAsync(Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
         Time.Advance(TimeSpan.FromHours(2));
-        await app.Housekeeping.RunOnceAsync(Token);
+        await app.Housekeeping.RunOnceAsync(Cancel);
 
         Assert.NotNull(afterJump.Value);
-        Assert.NotNull((await app.Tenants.FindAsync(tenant.Id, Token)).Value);
+        Assert.NotNull((await app.Tenants.FindAsync(tenant.Id, Cancel)).Value);
     }
 
     [Fact]
@@ -238,11 +238,11 @@ public abstract partial class ManagementContract
         var own = await CreateTenantAsync(app);
         var plain = await CreateTenantAsync(app, "Plain");
         AssertSuccess(await app.Tenants.UpdateAsync(
-            TestApp.Actor, own.Id, new TenantChange { Overrides = new LimitOverrides { Burst = 7 } }, null, Token));
+            TestApp.Actor, own.Id, new TenantChange { Overrides = new LimitOverrides { Burst = 7 } }, null, Cancel));
         var before = await FollowAsync(app);
 
-        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Token));
-        var told = await app.Feed.GetChangesAsync(Edge, before.AppliedRevision, TimeSpan.Zero, Token);
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Cancel));
+        var told = await app.Feed.GetChangesAsync(Edge, before.AppliedRevision, TimeSpan.Zero, Cancel);
 
         var limits = Assert.Single(told.Entries.OfType<TenantEntry>()).Limits!;
         Assert.Equal((99.0, 7), (limits.RequestsPerSecond, limits.Burst));

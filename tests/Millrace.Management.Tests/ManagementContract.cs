@@ -22,8 +22,6 @@ public abstract partial class ManagementContract : IAsyncLifetime
 
     protected static IdentityReader Sender { get; } = new("sender-1", IdentityRole.Sender);
 
-    protected static CancellationToken Token => TestContext.Current.CancellationToken;
-
     protected FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 11, 25, 12, 0, 0, TimeSpan.Zero));
 
     /// <summary>Returns the settings for a new, empty database.</summary>
@@ -54,16 +52,16 @@ public abstract partial class ManagementContract : IAsyncLifetime
         TimeProvider? time = null, params (string Name, string Value)[] settings)
     {
         var app = await OpenAsync(time, settings);
-        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token));
+        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Cancel));
         return app;
     }
 
     protected static async Task<TenantView> CreateTenantAsync(TestApp app, string name = "Acme") =>
-        AssertSuccess(await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(name, Plan), Token));
+        AssertSuccess(await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant(name, Plan), Cancel));
 
     protected static async Task<NewKey> CreateKeyAsync(TestApp app, string tenant, DateTimeOffset? expiresAt = null) =>
         AssertSuccess(
-            await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Token));
+            await app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, expiresAt), Cancel));
 
     /// <summary>Asserts that the operation succeeded and returns its value.</summary>
     protected static T AssertSuccess<T>(Result<T, ManagementError> outcome)
@@ -88,7 +86,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         table ??= new IdentityTable();
         while (true)
         {
-            var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Token);
+            var page = await app.Feed.GetChangesAsync(Edge, table.AppliedRevision, TimeSpan.Zero, Cancel);
             Assert.False(page.NeedsSnapshot);
             table.Apply(page);
             if (page.Reaches == page.Head) return table;
@@ -99,7 +97,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
     protected static async Task AssertConsistentAsync(TestApp app)
     {
         var table = await FollowAsync(app);
-        var digest = await app.Feed.GetDigestAsync(Edge, Token);
+        var digest = await app.Feed.GetDigestAsync(Edge, Cancel);
         Assert.Equal(digest, table.Digest);
         var audit = await ReadAuditLogAsync(app);
         Assert.All(audit, entry => Assert.True(entry.Mark.Revision <= digest.Revision));
@@ -112,7 +110,7 @@ public abstract partial class ManagementContract : IAsyncLifetime
         while (true)
         {
             var page = await app.Audit.ListAsync(
-                all.Count == 0 ? null : all[^1].Mark, null, Audit.AuditReader.PageMax, Token);
+                all.Count == 0 ? null : all[^1].Mark, null, Audit.AuditReader.PageMax, Cancel);
             all.AddRange(page);
             if (page.Count < Audit.AuditReader.PageMax) return all;
         }

@@ -33,8 +33,6 @@ internal sealed class Recorder : IDisposable
 
     public MeteringPipeline Pipeline { get; }
 
-    public static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Creates a unique usage record.</summary>
     public static UsageRecord CreateRecord(string tenant, DateTimeOffset at, Lane lane = Lane.Interactive)
     {

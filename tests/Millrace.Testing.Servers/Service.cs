@@ -19,8 +19,6 @@ internal abstract class Service : IAsyncDisposable
 
     public Uri Address => Client.BaseAddress!;
 
-    protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static Task<Service> StartAsync(string settings = "{}") => StartAsync([], settings);
 
     /// <summary>Starts an open server. The arguments can be --images, --dialect and --kernels.</summary>

@@ -13,8 +13,6 @@ public sealed class ArchiverTests : IDisposable
 
     public ArchiverTests() => _office.Time.SetUtcNow(BillingFixture.At("2026-12-01T00:20:00Z"));
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _office.Dispose();
 
     [Fact]

@@ -10,8 +10,6 @@ public sealed class SealedHoursTests : IDisposable
 
     private readonly BillingFixture _office = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _office.Dispose();
 
     [Fact]

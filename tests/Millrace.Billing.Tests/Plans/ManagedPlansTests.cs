@@ -17,8 +17,6 @@ public sealed class ManagedPlansTests : IDisposable
     private readonly TestDirectory _folder = new();
     private readonly FakeTimeProvider _time = new(BillingFixture.At("2026-11-01T00:00:00Z"));
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]

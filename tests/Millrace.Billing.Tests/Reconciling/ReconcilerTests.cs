@@ -11,8 +11,6 @@ public sealed class ReconcilerTests : IDisposable
 
     public void Dispose() => _office.Dispose();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Reconcile_WhenSealsMatchTheLedger_ReportsNoDifferences()
     {

@@ -13,8 +13,6 @@ public sealed class RegionBillingTests : IDisposable
 {
     private readonly RegionsFixture _regions = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _regions.Dispose();
 
     [Theory]

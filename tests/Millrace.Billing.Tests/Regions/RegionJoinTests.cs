@@ -12,8 +12,6 @@ public sealed class RegionJoinTests : IDisposable
 
     public RegionJoinTests() => _eu = Deliver(_regions.Eu, "eu", 100);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _regions.Dispose();
 
     [Fact]

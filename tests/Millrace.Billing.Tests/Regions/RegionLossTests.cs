@@ -12,8 +12,6 @@ public sealed class RegionLossTests : IDisposable
 
     public RegionLossTests() => _eu = Deliver(_regions.Eu, "eu", 100);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _regions.Dispose();
 
     [Theory]

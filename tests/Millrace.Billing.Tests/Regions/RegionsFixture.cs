@@ -47,8 +47,6 @@ internal sealed class RegionsFixture : IBillingRegions, IDisposable
         set => _billing.PlansText = value;
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>
     /// Delivers conversions in the first hour, from a recorder that has the same name in every region.
     /// </summary>

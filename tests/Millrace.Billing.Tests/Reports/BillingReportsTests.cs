@@ -31,8 +31,6 @@ public sealed class BillingReportsTests : IAsyncLifetime
 
     private readonly RegionsFixture _regions = new() { PlansText = Plans };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         await DeliverAsync(0, _regions.Eu, results: 3, hits: 2);

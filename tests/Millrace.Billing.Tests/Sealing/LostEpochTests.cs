@@ -16,8 +16,6 @@ public sealed class LostEpochTests : IAsyncLifetime
     private readonly MemoryUsageLedger _ledger = new();
     private readonly TestRecorder _lost = new("edge-1", Eight);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private DateTimeOffset? CompleteUntil => UsageFreshness.Compute(_ledger.Epochs, Now).CompleteUntil;
 
     public async ValueTask InitializeAsync()

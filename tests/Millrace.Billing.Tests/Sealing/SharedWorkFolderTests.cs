@@ -9,8 +9,6 @@ public sealed class SharedWorkFolderTests : IDisposable
     private static readonly DateTimeOffset Eight = BillingFixture.At("2026-11-25T08:00:00Z");
     private readonly BillingFixture _billing = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _billing.Dispose();
 
     [Fact]

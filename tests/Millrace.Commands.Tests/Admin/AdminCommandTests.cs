@@ -16,8 +16,6 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
 
     private static readonly byte[] Photo = TestFiles.Photo("p10-wine.jpg");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task NewTenant_GetsFromAPlanToAnInvoicePreviewByName()
     {

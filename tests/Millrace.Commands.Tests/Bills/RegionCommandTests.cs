@@ -25,8 +25,6 @@ public sealed class RegionCommandTests : IDisposable
     private readonly TemporaryDirectory _folder = new();
     private readonly TemporaryDirectory _data = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         _folder.Dispose();

@@ -19,8 +19,6 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
 
     private Service Service => shared.Service;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]

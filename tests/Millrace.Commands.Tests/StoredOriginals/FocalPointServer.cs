@@ -26,8 +26,6 @@ public sealed class FocalPointServer : IAsyncLifetime
 
     internal MillraceClient Client { get; private set; } = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Returns the offset of the red pixels from the image's center, or null if there are none.</summary>
     public static (double X, double Y)? FindSpot(byte[] result)
     {

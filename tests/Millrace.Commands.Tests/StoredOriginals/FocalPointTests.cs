@@ -13,8 +13,6 @@ public sealed class FocalPointTests(FocalPointServer server) : IClassFixture<Foc
     private const string Api = "/v1/sources:convert?source=original:///PATH&";
     private const string Cover = "width=40&height=200&fit=cover";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private OriginalsClient Originals => server.Client.Originals;
 
     private HttpClient Http => server.Service.Client;

@@ -10,8 +10,6 @@ internal sealed class ModelHistory(ModelWorld world, ModelRunner runner, Random 
 
     private int _images;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async Task ImportAsync()
     {
         ChangePhotos();

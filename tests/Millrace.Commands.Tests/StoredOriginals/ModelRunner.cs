@@ -17,8 +17,6 @@ internal sealed record ModelStep(WorldState Before, WorldState After, ModelResul
 /// </summary>
 internal sealed class ModelRunner(ModelWorld world, Random random)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Runs a step. A third are first killed after their first effect, some with the server.</summary>
     public async Task<ModelStep> RunAsync(
         string[] command, Func<string, bool> isTargetPath, Func<string, bool>? isTargetFile = null)

@@ -7,8 +7,6 @@ internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random r
 
     private WorldState? _backup;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     // An update either contains every image, or is rejected and changes nothing. It cannot contain a bucket.
     public async Task BackUpAsync()
     {

@@ -43,8 +43,6 @@ internal sealed class ModelWorld : IAsyncDisposable
 
     public bool HasBucket => _swift is not null;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static string Hash(byte[] bytes) => System.Convert.ToHexStringLower(SHA256.HashData(bytes));
 
     /// <summary>Kills the server if it is running, and starts it.</summary>

@@ -47,8 +47,6 @@ internal sealed class Shop : IDisposable
 
     public OriginalsClient Originals => _client.Originals;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Returns an image whose content identifies a name.</summary>
     public static byte[] Image(string name) => [.. Photo, .. Encoding.UTF8.GetBytes(name)];
 

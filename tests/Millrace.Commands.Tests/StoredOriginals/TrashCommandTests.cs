@@ -9,8 +9,6 @@ public sealed class TrashCommandTests(ShopServer server) : IDisposable
 {
     private readonly Shop _shop = server.CreateShop();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _shop.Dispose();
 
     [Theory]

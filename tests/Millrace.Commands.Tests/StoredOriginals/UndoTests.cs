@@ -12,8 +12,6 @@ public sealed class UndoTests(ShopServer server) : IDisposable
 {
     private readonly Shop _shop = server.CreateShop();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _shop.Dispose();
 
     [Fact]

@@ -9,8 +9,6 @@ public sealed class BudgetTests
 {
     private static readonly string[] Events = ["budget.exceeded", "budget.warning"];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task HardBudget_AlertsAndRejectsOnlyNewConversions()
     {

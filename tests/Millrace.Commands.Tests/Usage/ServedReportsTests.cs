@@ -18,8 +18,6 @@ public sealed class ServedReportsTests
             "pixelsMax": 1e8, "lanes": ["interactive", "bulk"], "retentionSeconds": 60, "storedBytesMax": 5e9 } }
         """;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Reports_AfterAnUploadAndAConversion_CountBoth()
     {

@@ -20,8 +20,6 @@ internal sealed class LibraryHarness
 
     public LibraryHarness() => Store = new(_clock = new(Time));
 
-    public static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public FakeTimeProvider Time { get; } = new(new DateTimeOffset(2026, 3, 1, 0, 0, 0, TimeSpan.Zero));
 
     public MemoryObjectStore Store { get; }

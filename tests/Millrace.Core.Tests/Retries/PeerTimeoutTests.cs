@@ -16,8 +16,6 @@ public sealed class PeerTimeoutTests : IDisposable
         _timeout.Token.Register(_clock.Dispose);
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(0)]
     [InlineData(5)]

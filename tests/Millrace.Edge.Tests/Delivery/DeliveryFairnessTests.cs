@@ -17,8 +17,6 @@ public sealed class DeliveryFairnessTests
     // Larger than the socket buffers, so that the edge cannot finish a response that the client does not read.
     private const int FileBytes = 8 << 20;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Get_WhileFourClientsStopReadingRawFiles_ServesOtherImages()
     {

@@ -186,8 +186,6 @@ public sealed class ImageCacheTests : IDisposable
         Assert.Equal(isStored, await pictures.HasAsync(1));
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private static async Task ReplaceAsync(NumberedImageCache pictures)
     {
         for (var time = 0; time < 200; time++)

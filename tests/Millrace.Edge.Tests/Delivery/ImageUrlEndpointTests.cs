@@ -10,8 +10,6 @@ public sealed class ImageUrlEndpointTests
 {
     private const string Photo = "/unsafe/rs:fill:20:10/plain/local:///photo.png";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Get_ReturnsCacheableImage()
     {

@@ -15,8 +15,6 @@ internal sealed class ImageUrlServer : IAsyncDisposable
 
     public MemorySourceStore Originals { get; }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static Task<ImageUrlServer> StartAsync(params (string Key, string Value)[] settings) =>
         StartAsync(Converters.Echo, _ => { }, settings);
 

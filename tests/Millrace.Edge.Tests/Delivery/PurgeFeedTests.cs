@@ -13,8 +13,6 @@ public sealed class PurgeFeedTests
 {
     private const string BatchApplied = "3131 ";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task PackagedSettings_OnTwoEdges_ConvertOnce()
     {

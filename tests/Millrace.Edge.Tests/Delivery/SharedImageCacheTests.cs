@@ -16,8 +16,6 @@ public sealed class SharedImageCacheTests : IDisposable
 
     public SharedImageCacheTests() => _store = new MemoryObjectStore(_time);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]

@@ -11,8 +11,6 @@ public sealed class SingleFlightTests
     private const string Photo = "/unsafe/w:20/plain/local:///photo.png";
     private const string Waiting = "millrace.pictures.requests";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Get_ThousandConcurrentRequests_ShareOneConversion()
     {

@@ -21,8 +21,6 @@ public sealed class StaleImageTests : IDisposable
     private int _width = 40;
     private int _conversions;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]

@@ -38,8 +38,6 @@ internal sealed class FakeWorker : IDisposable
 
     public WebSocket Socket => _socket;
 
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
     /// <summary>Creates a worker without opening a session.</summary>
     public static FakeWorker Create(
         DispatchServer edge, int number, string name = "w", string secret = DispatchServer.Secret,
@@ -66,16 +64,16 @@ internal sealed class FakeWorker : IDisposable
         new UriBuilder(
             _client.BaseAddress!)
         { Scheme = "ws", Path = WorkerProtocolHttp.SessionPath, Query = Query }.Uri,
-        Cancelled);
+        Cancel);
 
     public Task SendMessageAsync(string text) =>
-        _socket.SendAsync(Encoding.UTF8.GetBytes(text), WebSocketMessageType.Text, endOfMessage: true, Cancelled);
+        _socket.SendAsync(Encoding.UTF8.GetBytes(text), WebSocketMessageType.Text, endOfMessage: true, Cancel);
 
     /// <summary>Receives the next session message, or an empty string if the session was closed.</summary>
     public async Task<string> ReceiveMessageAsync()
     {
         var buffer = new byte[SessionMessages.LengthMax];
-        var part = await _socket.ReceiveAsync(buffer, Cancelled).WaitAsync(EdgeServer.WaitTimeout, Cancelled);
+        var part = await _socket.ReceiveAsync(buffer, Cancel).WaitAsync(EdgeServer.WaitTimeout, Cancel);
         return Encoding.UTF8.GetString(buffer, 0, part.Count);
     }
 
@@ -85,11 +83,11 @@ internal sealed class FakeWorker : IDisposable
             HttpMethod.Get, WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N") + Query);
         var attempt = ticket.Attempt.ToString(CultureInfo.InvariantCulture) + (ticket.Hedge ? "h" : "");
         request.Headers.Add(WorkerProtocolHttp.Attempt, attempt);
-        return _client.SendAsync(request, Cancelled);
+        return _client.SendAsync(request, Cancel);
     }
 
     public Task<HttpResponseMessage> ReleaseClaimAsync(Ticket ticket) =>
-        _client.DeleteAsync(WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N") + Query, Cancelled);
+        _client.DeleteAsync(WorkerProtocolHttp.SourcePath + ticket.Id.ToString("N") + Query, Cancel);
 
     public Task NotifyStartedAsync(Ticket ticket) => SendMessageAsync(SessionMessages.FormatStarted(ticket.Id));
 
@@ -107,7 +105,7 @@ internal sealed class FakeWorker : IDisposable
             Content = new ByteArrayContent(body),
         };
         request.Headers.Add(WorkerProtocolHttp.Converted, $"20000,{attempts}");
-        return _client.SendAsync(request, Cancelled);
+        return _client.SendAsync(request, Cancel);
     }
 
     /// <summary>Fetches a ticket's source image and asserts that the claim is granted.</summary>
@@ -115,7 +113,7 @@ internal sealed class FakeWorker : IDisposable
     {
         using var response = await FetchAsync(ticket);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        return await response.Content.ReadAsByteArrayAsync(Cancelled);
+        return await response.Content.ReadAsByteArrayAsync(Cancel);
     }
 
     /// <summary>Claims a ticket, reports that the conversion has started, and then simulates a crash.</summary>

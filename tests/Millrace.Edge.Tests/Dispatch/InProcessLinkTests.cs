@@ -8,8 +8,6 @@ namespace Millrace.Edge.Tests.Dispatch;
 
 public sealed class InProcessLinkTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Deliver_WhenAccepted_SharesBufferUntilResponseIsSent()
     {
@@ -18,10 +16,10 @@ public sealed class InProcessLinkTests
 
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
-        using var fetched = await edge.Link.FetchAsync(ticket, Cancelled);
+        using var fetched = await edge.Link.FetchAsync(ticket, Cancel);
         await edge.Link.NotifyStartedAsync(ticket);
         var outcome = Outcome(released.SetResult);
-        var isTaken = await edge.Link.DeliverAsync(ticket, outcome, Cancelled);
+        var isTaken = await edge.Link.DeliverAsync(ticket, outcome, Cancel);
         outcome.Image!.Dispose();
         using var answer = await posting;
 
@@ -29,7 +27,7 @@ public sealed class InProcessLinkTests
         Assert.Equal(Ticket.InProcessSource, ticket.Source);
         Assert.Equal(ClaimStatus.Granted, fetched.Status);
         Assert.Equal("here", await answer.TextAsync());
-        await released.Task.WaitAsync(EdgeServer.WaitTimeout, Cancelled);
+        await released.Task.WaitAsync(EdgeServer.WaitTimeout, Cancel);
     }
 
     [Fact]
@@ -41,13 +39,13 @@ public sealed class InProcessLinkTests
 
         var posting = edge.ConvertAsync(null, hangUp.Token);
         var ticket = await edge.Queue.TakeAsync();
-        using var fetched = await edge.Link.FetchAsync(ticket, Cancelled);
+        using var fetched = await edge.Link.FetchAsync(ticket, Cancel);
         await hangUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => posting);
         await edge.Measured.UntilAsync("millrace.edge.requests", "outcome=hung_up");
         var bytes = fetched.Source.ToArray();
         var outcome = Outcome(() => released++);
-        var isTaken = await edge.Link.DeliverAsync(ticket, outcome, Cancelled);
+        var isTaken = await edge.Link.DeliverAsync(ticket, outcome, Cancel);
 
         Assert.False(isTaken);
         Assert.Equal(FakeImages.Png(), bytes);
@@ -63,11 +61,11 @@ public sealed class InProcessLinkTests
         var posting = edge.ConvertAsync();
         var ticket = await edge.Queue.TakeAsync();
 
-        (await edge.Link.FetchAsync(ticket, Cancelled)).Dispose();
+        (await edge.Link.FetchAsync(ticket, Cancel)).Dispose();
         await edge.Link.ReleaseClaimAsync(ticket);
-        using var again = await edge.Link.FetchAsync(ticket, Cancelled);
+        using var again = await edge.Link.FetchAsync(ticket, Cancel);
         var damaged = ConversionOutcome.From(ConversionFailure.Damaged, "The image is truncated.");
-        await edge.Link.DeliverAsync(ticket, damaged, Cancelled);
+        await edge.Link.DeliverAsync(ticket, damaged, Cancel);
 
         Assert.Equal(ClaimStatus.Granted, again.Status);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, (await posting).StatusCode);

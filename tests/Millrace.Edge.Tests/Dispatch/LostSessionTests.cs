@@ -10,8 +10,6 @@ namespace Millrace.Edge.Tests.Dispatch;
 /// <summary>A lost session is a reason to isolate an image or to hold it, but never to quarantine it.</summary>
 public sealed class LostSessionTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Image_WhenAllSessionsBreakRepeatedly_IsServedAndClearedOnReconnection()
     {

@@ -20,8 +20,6 @@ public sealed class RegionTests
     private const string ImageUrl = "/t/anna/unsafe/w:3/plain/local:///anna/photo.png";
     private static readonly (string, string) Key = ("Authorization", "Bearer " + Accounts.KeyText(1));
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("/health/live", 200)]
     [InlineData("/nothing", 404)]

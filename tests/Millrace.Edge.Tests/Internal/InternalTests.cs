@@ -15,8 +15,6 @@ namespace Millrace.Edge.Tests.Internal;
 
 public sealed class InternalTests
 {
-    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Request_WithWrongSecret_Returns401AndLogsOnce()
     {
@@ -25,7 +23,7 @@ public sealed class InternalTests
 
         for (var i = 0; i < 3; i++)
         {
-            using var answer = await stranger.Client.GetAsync("/internal/v1/status", Cancelled);
+            using var answer = await stranger.Client.GetAsync("/internal/v1/status", Cancel);
             Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
         }
         await Assert.ThrowsAsync<WebSocketException>(stranger.ConnectAsync);
@@ -42,7 +40,7 @@ public sealed class InternalTests
         await using var edge = await DispatchServer.StartAsync();
         using var worker = FakeWorker.Create(edge, 1, secret: secret);
 
-        using var answer = await worker.Client.GetAsync("/internal/v1/status", Cancelled);
+        using var answer = await worker.Client.GetAsync("/internal/v1/status", Cancel);
 
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
     }
@@ -53,9 +51,9 @@ public sealed class InternalTests
         await using var edge = await DispatchServer.StartAsync();
         using var worker = await FakeWorker.JoinAsync(edge, 1);
 
-        using var outside = await edge.Client.GetAsync("/internal/v1/status", Cancelled);
-        using var inside = await worker.Client.GetAsync("/health/live", Cancelled);
-        using var convert = await worker.Client.PostAsync(EdgeServer.ConvertPath, FakeImages.Body(), Cancelled);
+        using var outside = await edge.Client.GetAsync("/internal/v1/status", Cancel);
+        using var inside = await worker.Client.GetAsync("/health/live", Cancel);
+        using var convert = await worker.Client.PostAsync(EdgeServer.ConvertPath, FakeImages.Body(), Cancel);
 
         Assert.Equal(HttpStatusCode.NotFound, outside.StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, inside.StatusCode);
@@ -74,7 +72,7 @@ public sealed class InternalTests
         using var givenUp = await worker.ReleaseClaimAsync(ticket);
         await worker.ClaimAsync(ticket);
         using var delivered = await worker.DeliverAsync(ticket);
-        using var asked = await worker.Client.GetAsync("/internal/v1/status?later=1", Cancelled);
+        using var asked = await worker.Client.GetAsync("/internal/v1/status?later=1", Cancel);
 
         Assert.Equal(HttpStatusCode.NoContent, givenUp.StatusCode);
         Assert.Equal(HttpStatusCode.NoContent, delivered.StatusCode);
@@ -184,15 +182,15 @@ public sealed class InternalTests
         await using var edge = await DispatchServer.StartAsync(settings:
             [("Edge:Internal:PingInterval", "00:00:00.100"), ("Edge:Internal:PingTimeout", "00:00:00.300")]);
         using var silent = new TcpClient();
-        await silent.ConnectAsync(edge.Internal.Host, edge.Internal.Port, Cancelled);
+        await silent.ConnectAsync(edge.Internal.Host, edge.Internal.Port, Cancel);
         var stream = silent.GetStream();
         await stream.WriteAsync(Encoding.ASCII.GetBytes(
             $"GET {WorkerProtocolHttp.SessionPath} HTTP/1.1\r\nHost: edge\r\nUpgrade: websocket\r\nConnection: "
                 + $"Upgrade\r\n"
             + "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\nSec-WebSocket-Version: 13\r\n"
-            + $"Authorization: Bearer {DispatchServer.Secret}\r\n\r\n"), Cancelled);
+            + $"Authorization: Bearer {DispatchServer.Secret}\r\n\r\n"), Cancel);
         await stream.WriteAsync(Masked(SessionMessages.FormatHello(new WorkerIdentity(
-            "silent", new Guid(1, 0, 0, new byte[8]), DispatchServer.Build, 1))), Cancelled);
+            "silent", new Guid(1, 0, 0, new byte[8]), DispatchServer.Build, 1))), Cancel);
 
         await edge.Measured.UntilAsync("millrace.dispatch.lost_workers");
         await edge.Measured.UntilGaugeAsync("millrace.dispatch.workers", 0);
@@ -242,7 +240,7 @@ public sealed class InternalTests
         await leaving.ClaimAsync(ticket);
         await leaving.NotifyStartedAsync(ticket);
 
-        await leaving.Socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, Cancelled);
+        await leaving.Socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, Cancel);
         var again = await edge.Queue.TakeAsync();
         await staying.ClaimAsync(again);
         (await staying.DeliverAsync(again)).Dispose();
@@ -284,12 +282,12 @@ public sealed class InternalTests
         edge.Ledger.Quarantine(fingerprint);
         var address = "/internal/v1/poison/" + Uri.EscapeDataString(fingerprint.Text);
 
-        var list = JsonDocument.Parse(await anybody.Client.GetStringAsync("/internal/v1/poison?limit=5", Cancelled));
-        using var anonymous = await anybody.Client.DeleteAsync(address, Cancelled);
+        var list = JsonDocument.Parse(await anybody.Client.GetStringAsync("/internal/v1/poison?limit=5", Cancel));
+        using var anonymous = await anybody.Client.DeleteAsync(address, Cancel);
         anybody.Client.DefaultRequestHeaders.Add("Millrace-Operator", "ada");
-        using var nonsense = await anybody.Client.DeleteAsync("/internal/v1/poison/nonsense", Cancelled);
-        using var released = await anybody.Client.DeleteAsync(address, Cancelled);
-        using var again = await anybody.Client.DeleteAsync(address, Cancelled);
+        using var nonsense = await anybody.Client.DeleteAsync("/internal/v1/poison/nonsense", Cancel);
+        using var released = await anybody.Client.DeleteAsync(address, Cancel);
+        using var again = await anybody.Client.DeleteAsync(address, Cancel);
 
         var entry = Assert.Single(list.RootElement.EnumerateArray());
         Assert.Equal(fingerprint.Text, entry.GetProperty("fingerprint").GetString());
@@ -309,14 +307,14 @@ public sealed class InternalTests
         using var anybody = FakeWorker.Create(edge, 1);
         const string address = "/internal/v1/pictures?tag=summer&tenant=";
 
-        using var anonymous = await anybody.Client.DeleteAsync(address + "anna", Cancelled);
+        using var anonymous = await anybody.Client.DeleteAsync(address + "anna", Cancel);
         anybody.Client.DefaultRequestHeaders.Add("Millrace-Operator", "ada");
-        using var nobody = await anybody.Client.DeleteAsync(address, Cancelled);
-        using var purged = await anybody.Client.DeleteAsync(address + "anna", Cancelled);
+        using var nobody = await anybody.Client.DeleteAsync(address, Cancel);
+        using var purged = await anybody.Client.DeleteAsync(address + "anna", Cancel);
 
         Assert.Equal(HttpStatusCode.BadRequest, anonymous.StatusCode);
         Assert.Equal(HttpStatusCode.BadRequest, nobody.StatusCode);
-        using var answer = JsonDocument.Parse(await purged.Content.ReadAsStringAsync(Cancelled));
+        using var answer = JsonDocument.Parse(await purged.Content.ReadAsStringAsync(Cancel));
         Assert.Equal(0, answer.RootElement.GetProperty("purged").GetInt32());
     }
 
@@ -326,7 +324,7 @@ public sealed class InternalTests
         await using var edge = await DispatchServer.StartAsync(settings: ("Edge:Dispatch:Name", "edge one"));
         using var worker = await FakeWorker.JoinAsync(edge, 1, "w1");
 
-        var text = await worker.Client.GetStringAsync("/internal/v1/status", Cancelled);
+        var text = await worker.Client.GetStringAsync("/internal/v1/status", Cancel);
         var status = JsonDocument.Parse(text).RootElement;
 
         Assert.Equal("edge one", status.GetProperty("edge").GetString());

@@ -11,8 +11,6 @@ namespace Millrace.Edge.Tests.Internal;
 /// <summary>Tests an edge with durable jobs whose workers may use a different object store.</summary>
 public sealed class WorkerStoreTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Session_WhenWorkerUsesAnotherStore_IsLoggedAndReported()
     {

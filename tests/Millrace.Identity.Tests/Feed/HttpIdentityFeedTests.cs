@@ -14,8 +14,6 @@ public sealed class HttpIdentityFeedTests : IDisposable
 
     private readonly IdentityTestDirectory _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]

@@ -12,8 +12,6 @@ public sealed class KeyLookupTests
         _feed.Put(Accounts.Plan, Accounts.Tenant("t"), Accounts.Key(1, "t"));
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task LookUp_KeyNotYetReplicated_FindsKey()
     {

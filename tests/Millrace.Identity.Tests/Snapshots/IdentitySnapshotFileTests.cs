@@ -14,8 +14,6 @@ public sealed class IdentitySnapshotFileTests : IDisposable
 
     public IdentitySnapshotFileTests() => _file = new IdentitySnapshotFile(_folder.Path);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]

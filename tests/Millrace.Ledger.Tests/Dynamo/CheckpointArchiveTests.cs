@@ -20,8 +20,6 @@ public sealed class CheckpointArchiveTests(SharedDynalite dynalite) : IAsyncLife
     private int _itemsRead;
     private string? _deniedText;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _proxy = await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, RelayAsync);

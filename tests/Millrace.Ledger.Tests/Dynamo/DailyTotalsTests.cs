@@ -18,8 +18,6 @@ public sealed class DailyTotalsTests(SharedDynalite dynalite) : IAsyncLifetime
     private DynamoLedgerOptions _options = null!;
     private DynamoLedger _ledger = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _proxy = await DynamoProxy.OpenAsync((await dynalite.ServerAsync()).Endpoint, async call =>

@@ -18,8 +18,6 @@ namespace Millrace.Ledger.Tests.Dynamo;
 [Trait("Suite", "engines")]
 public sealed class DynamoTableTests(SharedDynalite dynalite)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Check_WhenTheTableIsMissing_CreatesAUsableTable()
     {

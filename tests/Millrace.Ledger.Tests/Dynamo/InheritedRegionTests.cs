@@ -16,8 +16,6 @@ public sealed class InheritedRegionTests(SharedDynalite dynalite) : IAsyncLifeti
     private readonly MemoryObjectStore _store = new(TimeProvider.System);
     private DynamoLedgerOptions _options = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _options = await dynalite.OptionsAsync();

@@ -11,8 +11,6 @@ public sealed class FeedEndpointsTests
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Snapshot_ReadByTheEdgeClient_IsComplete()
     {

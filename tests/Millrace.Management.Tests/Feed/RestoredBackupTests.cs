@@ -14,8 +14,6 @@ public sealed class RestoredBackupTests : IDisposable
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     private string Live => Path.Combine(_folder, "management.db");
 
     private string Backup => Path.Combine(_folder, "backup.db");
@@ -42,9 +40,9 @@ public sealed class RestoredBackupTests : IDisposable
         RestoreBackup();
         await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         for (var number = 0; number < changesSince; number++) await CreateKeyAsync(restored, tenant);
-        var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.FromSeconds(30), Token);
+        var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.FromSeconds(30), Cancel);
         var told = IdentitySerializer.ReadPage(IdentitySerializer.Write(page));
-        var first = await restored.Feed.GetChangesAsync(Edge, before.Revision, TimeSpan.Zero, Token);
+        var first = await restored.Feed.GetChangesAsync(Edge, before.Revision, TimeSpan.Zero, Cancel);
 
         Assert.Null(told.Error);
         Assert.True(told.Value!.NeedsSnapshot);
@@ -68,7 +66,7 @@ public sealed class RestoredBackupTests : IDisposable
         RestoreBackup();
         await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         await CreateKeyAsync(restored, tenant);
-        var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.Zero, Token);
+        var page = await restored.Feed.GetChangesAsync(Edge, before, TimeSpan.Zero, Cancel);
 
         Assert.False(page.NeedsSnapshot);
         Assert.Single(page.Entries);
@@ -91,8 +89,8 @@ public sealed class RestoredBackupTests : IDisposable
             SaveBackup();
             time.Advance(TimeSpan.FromSeconds(1));
             var requested = await PurgeAsync(app, tenant);
-            await app.Originals.PurgeAsync(Edge, [new(tenant, "original:///a.jpg", "1")], Token);
-            var later = await app.PurgeFeed.GetPurgesAsync(Edge, requested, TimeSpan.Zero, Token);
+            await app.Originals.PurgeAsync(Edge, [new(tenant, "original:///a.jpg", "1")], Cancel);
+            var later = await app.PurgeFeed.GetPurgesAsync(Edge, requested, TimeSpan.Zero, Cancel);
             lost = endsWithOriginal ? Assert.Single(later.Purges).Position : requested;
         }
 
@@ -100,29 +98,29 @@ public sealed class RestoredBackupTests : IDisposable
         await using var restored = await TestApp.OpenAsync(
             TestApp.Sqlite(_folder), new FakeTimeProvider(start.AddSeconds(secondsLater)));
         await PurgeAsync(restored, tenant);
-        var upToDate = await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Token);
-        await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Token);
-        var returning = await restored.PurgeFeed.GetPurgesAsync(Edge, kept, TimeSpan.Zero, Token);
+        var upToDate = await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Cancel);
+        await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Cancel);
+        var returning = await restored.PurgeFeed.GetPurgesAsync(Edge, kept, TimeSpan.Zero, Cancel);
 
         Assert.Null(upToDate.Purges[^1].Scope);
         Assert.Equal([false, true], returning.Purges.Select(purge => purge.Scope is null));
     }
 
     private static async Task<long> PurgeAsync(TestApp app, string tenant) =>
-        (await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: false, Token)).Value!.Position;
+        (await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: false, Cancel)).Value!.Position;
 
     private static async Task<string> CreateTenantAsync(TestApp app)
     {
-        await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Token);
-        return (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", Plan), Token)).Value!.Id;
+        await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(), null, Cancel);
+        return (await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", Plan), Cancel)).Value!.Id;
     }
 
     private static Task<Result<NewKey, ManagementError>> CreateKeyAsync(TestApp app, string tenant) =>
-        app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, null), Token);
+        app.Keys.CreateAsync(TestApp.Actor, tenant, new KeyRequest("", KeyScopes.All, null), Cancel);
 
     private static async Task<FeedPosition> PositionAsync(TestApp app)
     {
-        var page = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Token);
+        var page = await app.Feed.GetChangesAsync(Edge, 0, TimeSpan.Zero, Cancel);
         return new FeedPosition(page.Reaches, page.History);
     }
 

@@ -12,8 +12,6 @@ public sealed class OidcSessionTokenTests : IAsyncLifetime
     private ManagementServer _server = null!;
     private string _token = "";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _issuer = await LocalIssuer.StartAsync();

@@ -14,8 +14,6 @@ public sealed class PasswordFileTests(SharedPostgres postgres) : IDisposable
     private readonly string _file = Path.GetTempFileName();
     private readonly string _user = "u" + RandomNumberGenerator.GetHexString(12, lowercase: true);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => File.Delete(_file);
 
     [Fact]

@@ -12,8 +12,6 @@ public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-pooler-").FullName;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
@@ -24,8 +22,8 @@ public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
         var apps = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => TestApp.OpenAsync(store, null)));
 
         Assert.Equal(0L, await AdvisoryLocksAsync());
-        Assert.Null((await apps[0].Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Error);
-        Assert.Null((await apps[1].Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token)).Error);
+        Assert.Null((await apps[0].Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel)).Error);
+        Assert.Null((await apps[1].Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel)).Error);
         foreach (var app in apps) await app.DisposeAsync();
     }
 
@@ -33,9 +31,9 @@ public sealed class PoolerTests(SharedPostgres postgres) : IDisposable
     {
         var server = await postgres.ServerAsync();
         await using var connection = new NpgsqlConnection(server.ConnectionString("postgres") + ";Pooling=false");
-        await connection.OpenAsync(Token);
+        await connection.OpenAsync(Cancel);
         await using var command = connection.CreateCommand();
         command.CommandText = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'";
-        return await command.ExecuteScalarAsync(Token);
+        return await command.ExecuteScalarAsync(Cancel);
     }
 }

@@ -7,8 +7,6 @@ namespace Millrace.Management.Tests.Postgres;
 [Trait("Suite", "engines")]
 public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Run_WhenSynchronousCommitIsOff_ReturnsTheStatementThatFixesIt()
     {
@@ -16,12 +14,12 @@ public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
         var name = new NpgsqlConnectionStringBuilder(database).Database;
         await RunAsync($"ALTER DATABASE {name} SET synchronous_commit = off");
 
-        var (server, advice) = await PostgresDurabilityCheck.RunAsync(database, null, Token);
+        var (server, advice) = await PostgresDurabilityCheck.RunAsync(database, null, Cancel);
         Assert.StartsWith("PostgreSQL 1", server, StringComparison.Ordinal);
         await RunAsync(Assert.Single(advice).Split(": ")[1]);
 
         // Connect directly, because the pooled session still has the old setting.
-        Assert.Empty((await PostgresDurabilityCheck.RunAsync(await DirectAsync(name!), null, Token)).Advice);
+        Assert.Empty((await PostgresDurabilityCheck.RunAsync(await DirectAsync(name!), null, Cancel)).Advice);
     }
 
     private async Task<string> DirectAsync(string database) =>
@@ -30,11 +28,11 @@ public sealed class PostgresDurabilityCheckTests(SharedPostgres postgres)
     private async Task RunAsync(string statement)
     {
         await using var connection = new NpgsqlConnection(await DirectAsync("postgres") + ";Pooling=false");
-        await connection.OpenAsync(Token);
+        await connection.OpenAsync(Cancel);
         await using var command = connection.CreateCommand();
 #pragma warning disable CA2100 // The statement does not contain user input.
         command.CommandText = statement;
 #pragma warning restore CA2100
-        await command.ExecuteNonQueryAsync(Token);
+        await command.ExecuteNonQueryAsync(Cancel);
     }
 }

@@ -11,8 +11,6 @@ public sealed class PostgresFailoverTests(SharedPostgres postgres) : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     // A session keeps the default that its database had when it connected. Like a connection to a server that remains
@@ -27,12 +25,12 @@ public sealed class PostgresFailoverTests(SharedPostgres postgres) : IDisposable
         await SetReadOnlyAsync(database, true);
         await using var app = await TestApp.OpenAsync(TestApp.Postgres(_folder, database + hosts));
         await Assert.ThrowsAsync<ManagementStoreException>(
-            () => app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token));
-        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => app.Tenants.FindAsync("t-any", Token)));
+            () => app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel));
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => app.Tenants.FindAsync("t-any", Cancel)));
 
         await SetReadOnlyAsync(database, false);
 
-        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Error);
+        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel)).Error);
     }
 
     [Theory]
@@ -52,20 +50,20 @@ public sealed class PostgresFailoverTests(SharedPostgres postgres) : IDisposable
     public async Task Start_OnAStandby_WaitsForItsPromotion(string hosts)
     {
         var (server, database) = (await postgres.ServerAsync(), await postgres.NewDatabaseAsync());
-        await server.DemoteAsync(Token);
+        await server.DemoteAsync(Cancel);
         var opening = TestApp.OpenAsync(TestApp.Postgres(_folder, database + hosts));
-        await Task.WhenAny(opening, Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Token));
+        await Task.WhenAny(opening, Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Cancel));
 
-        await server.QueryAsync("SELECT pg_promote()", Token);
+        await server.QueryAsync("SELECT pg_promote()", Cancel);
         await using var app = await opening;
 
-        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Error);
+        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel)).Error);
     }
 
     private async Task SetReadOnlyAsync(string database, bool isReadOnly)
     {
         var name = new NpgsqlConnectionStringBuilder(database).Database;
         await (await postgres.ServerAsync()).QueryAsync(
-            $"ALTER DATABASE {name} SET default_transaction_read_only = {isReadOnly}", Token);
+            $"ALTER DATABASE {name} SET default_transaction_read_only = {isReadOnly}", Cancel);
     }
 }

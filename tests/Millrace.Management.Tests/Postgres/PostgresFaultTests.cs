@@ -20,8 +20,6 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
 
     private static IdentityReader Edge { get; } = new("edge-1", IdentityRole.Edge);
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _server = await postgres.ServerAsync();
@@ -43,15 +41,15 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     {
         var killer = new Killer(_server, step);
         await using var app = await TestApp.OpenAsync(_settings, time: null, killer, killer.AtCommit);
-        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var before = await app.Feed.GetDigestAsync(Edge, Token);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
+        var before = await app.Feed.GetDigestAsync(Edge, Cancel);
 
         killer.Arm();
         var failure = await Assert.ThrowsAsync<ManagementStoreException>(
-            () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
-        await _server.RecoverAsync(Token);
-        var after = await RetryAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
-        var again = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Again", "free"), Token);
+            () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel));
+        await _server.RecoverAsync(Cancel);
+        var after = await RetryAsync(() => app.Feed.GetDigestAsync(Edge, Cancel).AsTask());
+        var again = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Again", "free"), Cancel);
 
         Assert.Equal(step == "COMMIT", failure.MayHaveHappened);
         Assert.Equal(before, after);
@@ -64,13 +62,13 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     {
         await _server.KillAsync();
         var opening = TestApp.OpenAsync(_settings);
-        await Task.WhenAny(opening, Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Token));
+        await Task.WhenAny(opening, Task.Delay(TimeSpan.FromMilliseconds(500), TimeProvider.System, Cancel));
         Assert.False(opening.IsCompleted);
 
-        await _server.StartAsync(Token);
+        await _server.StartAsync(Cancel);
         await using var app = await opening;
 
-        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token)).Error);
+        Assert.Null((await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel)).Error);
     }
 
     [Fact]
@@ -89,26 +87,26 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     {
         await using var one = await TestApp.OpenAsync(_settings);
         await using var two = await TestApp.OpenAsync(_settings);
-        await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
+        await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
         using var done = new CancellationTokenSource();
         var working = new[] { one, two, one, two }.Select(app => WorkAsync(app, done.Token)).ToList();
 
         for (var kill = 0; kill < 3; kill++)
         {
-            var head = await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
+            var head = await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Cancel).AsTask());
             // Wait until changes succeed again, because killing a server that is still recovering tests less.
             await Wait.UntilAsync(
-                async () => (await one.Feed.GetDigestAsync(Edge, Token)).Revision > head.Revision + 5,
+                async () => (await one.Feed.GetDigestAsync(Edge, Cancel)).Revision > head.Revision + 5,
                 "changes resume");
             await _server.KillAsync();
-            await _server.StartAsync(Token);
+            await _server.StartAsync(Cancel);
         }
-        await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Token).AsTask());
+        await RetryAsync(() => one.Feed.GetDigestAsync(Edge, Cancel).AsTask());
         await done.CancelAsync();
         var answered = (await Task.WhenAll(working)).SelectMany(each => each).ToList();
 
         foreach (var tenant in answered)
-            Assert.NotNull((await two.Tenants.FindAsync(tenant, Token)).Value);
+            Assert.NotNull((await two.Tenants.FindAsync(tenant, Cancel)).Value);
         var stored = await AssertConsistentAsync(one, tenants: null);
         Assert.True(stored >= answered.Count);
         TestContext.Current.TestOutputHelper!.WriteLine(
@@ -119,15 +117,15 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     public async Task Feed_WhileTheServerIsDown_ThrowsAndThenRecovers()
     {
         await using var app = await TestApp.OpenAsync(_settings);
-        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var head = (await app.Feed.GetDigestAsync(Edge, Token)).Revision;
-        var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
+        var head = (await app.Feed.GetDigestAsync(Edge, Cancel)).Revision;
+        var waiting = app.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Cancel).AsTask();
 
         await _server.KillAsync();
-        await Assert.ThrowsAsync<IdentityFeedException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(20), Token));
-        await Assert.ThrowsAsync<ManagementStoreException>(() => app.Tenants.FindAsync("t-any", Token));
-        await _server.StartAsync(Token);
-        var digest = await RetryAsync(() => app.Feed.GetDigestAsync(Edge, Token).AsTask());
+        await Assert.ThrowsAsync<IdentityFeedException>(() => waiting.WaitAsync(TimeSpan.FromSeconds(20), Cancel));
+        await Assert.ThrowsAsync<ManagementStoreException>(() => app.Tenants.FindAsync("t-any", Cancel));
+        await _server.StartAsync(Cancel);
+        var digest = await RetryAsync(() => app.Feed.GetDigestAsync(Edge, Cancel).AsTask());
 
         Assert.Equal(head, digest.Revision);
     }
@@ -137,12 +135,12 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     {
         await using var one = await TestApp.OpenAsync(_settings);
         await using var two = await TestApp.OpenAsync(_settings);
-        await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var head = (await two.Feed.GetDigestAsync(Edge, Token)).Revision;
+        await one.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
+        var head = (await two.Feed.GetDigestAsync(Edge, Cancel)).Revision;
 
-        var waiting = two.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Token).AsTask();
-        await one.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token);
-        var page = await waiting.WaitAsync(TimeSpan.FromSeconds(20), Token);
+        var waiting = two.Feed.GetChangesAsync(Edge, head, TimeSpan.FromSeconds(30), Cancel).AsTask();
+        await one.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel);
+        var page = await waiting.WaitAsync(TimeSpan.FromSeconds(20), Cancel);
 
         Assert.Single(page.Entries);
     }
@@ -151,14 +149,14 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     public async Task Change_WhenAnotherReplicaHangsMidTransaction_EventuallySucceeds()
     {
         await using var app = await TestApp.OpenAsync(_settings);
-        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
         // Simulate a replica that was paused while holding the lock on the revision counter.
         await using var hung = app.Connector.Open();
-        await hung.Database.BeginTransactionAsync(Token);
-        await hung.Database.ExecuteSqlAsync($"UPDATE counter SET \"Revision\" = \"Revision\" + 1", Token);
+        await hung.Database.BeginTransactionAsync(Cancel);
+        await hung.Database.ExecuteSqlAsync($"UPDATE counter SET \"Revision\" = \"Revision\" + 1", Cancel);
 
         var made = await RetryAsync(
-            () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token));
+            () => app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel));
 
         Assert.Null(made.Error);
         await AssertConsistentAsync(app, tenants: 1);
@@ -171,12 +169,12 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
         {
             try
             {
-                var made = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token);
+                var made = await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel);
                 answered.Add(made.Value!.Id);
             }
             catch (ManagementStoreException)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Token);
+                await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Cancel);
             }
         }
         return answered;
@@ -186,8 +184,8 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
     private static async Task<int> AssertConsistentAsync(TestApp app, int? tenants)
     {
         var table = new IdentityTable();
-        await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Token)) table.Apply(page);
-        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Token), table.Digest);
+        await foreach (var page in app.Feed.ReadSnapshotAsync(Edge, Cancel)) table.Apply(page);
+        Assert.Equal(await app.Feed.GetDigestAsync(Edge, Cancel), table.Digest);
         await using var db = app.Connector.Open();
         var created = db.Audit.Where(row => row.Action == "tenant.create").Select(row => row.Tenant!).ToList();
         var stored = db.Tenants.Select(row => row.Id).ToList();
@@ -208,7 +206,7 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IAsyncLifetime
             catch (Exception exception) when (exception is ManagementStoreException or IdentityFeedException
                 && TimeProvider.System.GetElapsedTime(start) < Wait.DefaultTimeout)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Token);
+                await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Cancel);
             }
         }
     }

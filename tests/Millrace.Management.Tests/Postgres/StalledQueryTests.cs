@@ -19,8 +19,6 @@ public sealed class StalledQueryTests(SharedPostgres postgres) : IDisposable
     private readonly TaskCompletionSource<string> _stall = new();
     private readonly FakeTimeProvider _time = new();
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         _stall.TrySetCanceled();
@@ -33,14 +31,14 @@ public sealed class StalledQueryTests(SharedPostgres postgres) : IDisposable
         var staller = new Staller(_stall.Task);
         var settings = TestApp.Postgres(_folder, await postgres.NewDatabaseAsync());
         await using var app = await TestApp.OpenAsync(settings, time: null, staller);
-        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Token);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
+        await app.Tenants.CreateAsync(TestApp.Actor, new NewTenant("Acme", "free"), Cancel);
 
         foreach (var table in new[] { "counter", "regions", "audit", "plans" })
         {
             staller.Table = table;
-            var page = await app.Feed.GetChangesAsync(new("edge-1", IdentityRole.Edge), 0, TimeSpan.Zero, Token)
-                .AsTask().WaitAsync(Wait.DefaultTimeout, Token);
+            var page = await app.Feed.GetChangesAsync(new("edge-1", IdentityRole.Edge), 0, TimeSpan.Zero, Cancel)
+                .AsTask().WaitAsync(Wait.DefaultTimeout, Cancel);
 
             Assert.Null(staller.Table);
             Assert.Single(page.Entries.OfType<TenantEntry>());

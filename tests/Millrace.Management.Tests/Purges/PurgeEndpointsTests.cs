@@ -18,8 +18,6 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
 
     private ManagementServer _server = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() =>
         _server = await ManagementServer.StartAsync(
             settings: [("Management:Store:PurgesPerMinute", "1"), ("Management:Store:DeletionGrace", "00:00:00")]);

@@ -14,15 +14,13 @@ public sealed class SqliteFaultTests : IDisposable
 
     private static IdentityReader Edge { get; } = new("edge-1", IdentityRole.Edge);
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
     public async Task Open_WhenTheDirectoryCannotBeCreated_NamesIt()
     {
         var file = Path.Combine(_folder, "file");
-        await File.WriteAllTextAsync(file, "", Token);
+        await File.WriteAllTextAsync(file, "", Cancel);
         var settings = TestApp.Sqlite(_folder);
         settings["Management:Store:File"] = Path.Combine(file, "management.db");
 
@@ -37,7 +35,7 @@ public sealed class SqliteFaultTests : IDisposable
     {
         var settings = TestApp.Sqlite(_folder);
         await File.WriteAllTextAsync(
-            settings["Management:Store:File"]!, string.Concat(Enumerable.Repeat("no database ", 1_000)), Token);
+            settings["Management:Store:File"]!, string.Concat(Enumerable.Repeat("no database ", 1_000)), Cancel);
 
         var refused = await Assert.ThrowsAsync<ManagementStoreException>(() => TestApp.OpenAsync(settings));
 
@@ -59,13 +57,13 @@ public sealed class SqliteFaultTests : IDisposable
                 CREATE TABLE IF NOT EXISTS "__EFMigrationsLock" ("Id" INTEGER PRIMARY KEY, "Timestamp" TEXT NOT NULL);
                 INSERT OR IGNORE INTO "__EFMigrationsLock" VALUES (1, '2026-01-01');
                 """,
-                Token);
+                Cancel);
         }
 
         await using var again = await TestApp.OpenAsync(TestApp.Sqlite(_folder))
-            .WaitAsync(TimeSpan.FromSeconds(30), Token);
+            .WaitAsync(TimeSpan.FromSeconds(30), Cancel);
 
-        Assert.Equal(0, (await again.Feed.GetDigestAsync(Edge, Token)).Entries);
+        Assert.Equal(0, (await again.Feed.GetDigestAsync(Edge, Cancel)).Entries);
     }
 
     [Fact]
@@ -73,29 +71,29 @@ public sealed class SqliteFaultTests : IDisposable
     {
         var disk = new SmallDisk();
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder), time: null, disk);
-        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Token);
-        var before = await app.Feed.GetDigestAsync(Edge, Token);
+        await app.Plans.PutAsync(TestApp.Actor, "free", TestApp.Terms(), null, Cancel);
+        var before = await app.Feed.GetDigestAsync(Edge, Cancel);
         var many = Enumerable.Repeat(new NewTenant(new string('x', 200), "free"), 1_000).ToList();
 
         disk.IsFull = true;
         var refused = await Assert.ThrowsAsync<ManagementStoreException>(
-            () => app.Tenants.CreateAsync(TestApp.Actor, many, Token));
+            () => app.Tenants.CreateAsync(TestApp.Actor, many, Cancel));
         disk.IsFull = false;
-        var after = await app.Feed.GetDigestAsync(Edge, Token);
-        var again = await app.Tenants.CreateAsync(TestApp.Actor, many, Token);
+        var after = await app.Feed.GetDigestAsync(Edge, Cancel);
+        var again = await app.Tenants.CreateAsync(TestApp.Actor, many, Cancel);
 
         Assert.Contains("Free up space", refused.Message, StringComparison.Ordinal);
         Assert.False(refused.MayHaveHappened);
         Assert.Equal(before, after);
         Assert.Null(again.Error);
-        Assert.Equal(1_001, (await app.Feed.GetDigestAsync(Edge, Token)).Entries);
+        Assert.Equal(1_001, (await app.Feed.GetDigestAsync(Edge, Cancel)).Entries);
     }
 
     [Fact]
     public async Task Open_WithAMalformedSealFile_NamesTheSetting()
     {
         var settings = TestApp.Sqlite(_folder);
-        await File.WriteAllTextAsync(settings["Management:Store:SealFile"]!, "not hexadecimal", Token);
+        await File.WriteAllTextAsync(settings["Management:Store:SealFile"]!, "not hexadecimal", Cancel);
 
         var refused = await Assert.ThrowsAsync<IOException>(async () =>
         {
@@ -112,12 +110,12 @@ public sealed class SqliteFaultTests : IDisposable
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         await using var db = app.Connector.Open();
 
-        await db.Database.OpenConnectionAsync(Token);
+        await db.Database.OpenConnectionAsync(Cancel);
         await using var command = db.Database.GetDbConnection().CreateCommand();
         command.CommandText = "PRAGMA synchronous";
-        var synchronous = (long)(await command.ExecuteScalarAsync(Token))!;
+        var synchronous = (long)(await command.ExecuteScalarAsync(Cancel))!;
         command.CommandText = "PRAGMA journal_mode";
-        var journal = (string)(await command.ExecuteScalarAsync(Token))!;
+        var journal = (string)(await command.ExecuteScalarAsync(Cancel))!;
 
         Assert.Equal((2, "wal"), (synchronous, journal));
     }

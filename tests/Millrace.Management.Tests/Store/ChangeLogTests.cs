@@ -8,8 +8,6 @@ public sealed class ChangeLogTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("millrace-management-").FullName;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
@@ -19,9 +17,9 @@ public sealed class ChangeLogTests : IDisposable
         var changes = new ChangeLog(app.Connector, new ChangeSignal(), TimeProvider.System);
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => changes.RunAsync<int>(
-            TestApp.Actor, change => Task.FromResult(AddHost(change)), Token));
+            TestApp.Actor, change => Task.FromResult(AddHost(change)), Cancel));
 
-        Assert.False(await app.Connector.ReadAsync(db => db.Hosts.AnyAsync(Token)));
+        Assert.False(await app.Connector.ReadAsync(db => db.Hosts.AnyAsync(Cancel)));
     }
 
     [Fact]
@@ -29,13 +27,13 @@ public sealed class ChangeLogTests : IDisposable
     {
         await using var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder));
         var changes = new ChangeLog(app.Connector, new ChangeSignal(), TimeProvider.System);
-        var before = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
+        var before = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Cancel));
 
         var outcome = await changes.RunAsync<int>(
-            TestApp.Actor, _ => Task.FromResult<Result<int, ManagementError>>(7), Token);
+            TestApp.Actor, _ => Task.FromResult<Result<int, ManagementError>>(7), Cancel);
 
         Assert.Equal(7, outcome.Value);
-        var after = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Token));
+        var after = await app.Connector.ReadAsync(db => db.Counter.AsNoTracking().SingleAsync(Cancel));
         Assert.Equal(before.Revision, after.Revision);
     }
 

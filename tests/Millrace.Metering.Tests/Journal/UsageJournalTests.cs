@@ -114,8 +114,8 @@ public sealed class UsageJournalTests
         var journal = recorder.Pipeline.Journal;
         time.BlockNextCall();
         // Blocking GetProgress holds the journal lock, like a write that is waiting for the disk.
-        var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
-        await time.Blocked.WaitAsync(Recorder.Cancel);
+        var hanging = Task.Run(journal.GetProgress, Cancel);
+        await time.Blocked.WaitAsync(Cancel);
 
         var taken = await RunWhileBlockedAsync(time, () => journal.Record(Recorder.CreateRecord("t", Recorder.Noon)));
         var (held, trouble) = (journal.BufferedCount, journal.DiskError);
@@ -137,12 +137,12 @@ public sealed class UsageJournalTests
         var journal = recorder.Pipeline.Journal;
         journal.Record(Recorder.CreateRecord("t", Recorder.Noon));
         time.BlockNextCall();
-        var hanging = Task.Run(journal.GetProgress, Recorder.Cancel);
-        await time.Blocked.WaitAsync(Recorder.Cancel);
+        var hanging = Task.Run(journal.GetProgress, Cancel);
+        await time.Blocked.WaitAsync(Cancel);
 
         await RunWhileBlockedAsync(time, () =>
         {
-            recorder.Pipeline.StopAsync(Recorder.Cancel).GetAwaiter().GetResult();
+            recorder.Pipeline.StopAsync(Cancel).GetAwaiter().GetResult();
             return true;
         });
         time.Release();
@@ -235,7 +235,7 @@ public sealed class UsageJournalTests
     {
         try
         {
-            return await Task.Run(act, Recorder.Cancel).WaitAsync(TimeSpan.FromSeconds(30), Recorder.Cancel);
+            return await Task.Run(act, Cancel).WaitAsync(TimeSpan.FromSeconds(30), Cancel);
         }
         catch (TimeoutException)
         {

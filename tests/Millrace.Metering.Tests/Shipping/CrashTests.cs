@@ -77,7 +77,7 @@ public sealed class CrashTests
         using (var recorder = Start(folder, time, ledger, store))
         {
             await recorder.ShipAsync();
-            await recorder.Pipeline.StopAsync(Recorder.Cancel);
+            await recorder.Pipeline.StopAsync(Cancel);
         }
         Assert.Empty(Directory.EnumerateDirectories(Path.Combine(folder.Path, Recorder.Name)));
     }

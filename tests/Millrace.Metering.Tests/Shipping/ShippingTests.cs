@@ -178,10 +178,10 @@ public sealed class ShippingTests : IDisposable
         await recorder.ShipAsync();
         recorder.Record(100);
         _time.Advance(TimeSpan.FromMinutes(10));
-        await recorder.Pipeline.Loops[1].TryRunOnceAsync(Recorder.Cancel);
+        await recorder.Pipeline.Loops[1].TryRunOnceAsync(Cancel);
         recorder.Record(50);
         _ledger.Failure = new StoreFailure(_ledger.Steps + 1, Happens: true, Lasts: false);
-        await recorder.Pipeline.Loops[0].TryRunOnceAsync(Recorder.Cancel);
+        await recorder.Pipeline.Loops[0].TryRunOnceAsync(Cancel);
         recorder.Record(150);
         FlushJournal(recorder);
         Assert.InRange(recorder.Pipeline.Journal.Bytes, 16 * 1024, 32 * 1024);
@@ -291,7 +291,7 @@ public sealed class ShippingTests : IDisposable
         using (var recorder = Start())
         {
             recorder.Record(10);
-            await recorder.Pipeline.StopAsync(Recorder.Cancel);
+            await recorder.Pipeline.StopAsync(Cancel);
         }
 
         Assert.Equal((true, 10L), (_ledger.Epochs.Single().HasEnded, _ledger.Epochs.Single().Delivered));
@@ -339,7 +339,7 @@ public sealed class ShippingTests : IDisposable
         var batches = Enumerable.Repeat(_ledger.Batches, 3).SelectMany(all => all).ToArray();
         new Random(7).Shuffle(batches);
 
-        foreach (var batch in batches) await again.PutAsync(batch, Recorder.Cancel);
+        foreach (var batch in batches) await again.PutAsync(batch, Cancel);
 
         Assert.NotEmpty(again.Sums());
         Assert.Equal(_ledger.Sums(), again.Sums());

@@ -27,8 +27,6 @@ public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
 
     private string Replica => $"['%2F_{Queue}']";
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         _store = new RabbitStore(await shared.ClusterAsync());
@@ -48,7 +46,7 @@ public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
         var broker = _store.Broker(_store.Options with { Nodes = [_store.Options.Nodes[0]] });
         await using var consumer = new Consumer(_store.Queue(broker), credit: 2);
         await DeliverAsync(edge, consumer, 1);
-        var session = await broker.GetConsumerNodeAsync(0, Cancellation);
+        var session = await broker.GetConsumerNodeAsync(0, Cancel);
 
         await SuspendAsync(node, Channels);
 
@@ -94,7 +92,7 @@ public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
     [Fact]
     public async Task Subscribe_WhenCancelledWhileQueueHangs_DoesNotWaitForChannelToClose()
     {
-        var session = await _store.Broker().GetConsumerNodeAsync(0, Cancellation);
+        var session = await _store.Broker().GetConsumerNodeAsync(0, Cancel);
         foreach (var node in _store.Cluster.Nodes) await SuspendAsync(node, Replica);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(1));
 
@@ -171,7 +169,7 @@ public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
     // The previous ticket is delivered again if its acknowledgement was lost with the connection.
     private static async Task DeliverAsync(RabbitTicketQueue queue, Consumer consumer, int number)
     {
-        var outcome = await queue.EnqueueAsync(NumberedTicket.Create(number), Cancellation).Within();
+        var outcome = await queue.EnqueueAsync(NumberedTicket.Create(number), Cancel).Within();
         Assert.Equal(EnqueueOutcome.Stored, outcome);
         while (true)
         {
@@ -182,7 +180,7 @@ public sealed class HungNodeTests(SharedRabbit shared) : IAsyncLifetime
     }
 
     private Task<bool> PublishAsync(RabbitBroker broker) =>
-        new RabbitPublisher(broker, _store.Options, _time).PublishAsync(CreatePublication(), null, Cancellation);
+        new RabbitPublisher(broker, _store.Options, _time).PublishAsync(CreatePublication(), null, Cancel);
 
     private async Task<string> EvaluateOnAllNodesAsync(string expression) =>
         string.Concat(await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.EvaluateAsync(expression))));

@@ -19,8 +19,6 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
     private readonly EventLog _log = new();
     private RabbitStore _store = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _store = new RabbitStore(await shared.ClusterAsync());
 
     public ValueTask DisposeAsync() => _store.DisposeAsync();
@@ -31,13 +29,13 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
         _store.Options = _store.Options with { PoisonRepairAfter = TimeSpan.FromSeconds(1) };
         var members = Enumerable.Range(0, 4).Select(_ => _store.Ledger(_log)).ToList();
         var strikes = Enumerable.Range(1, 150).Select(PoisonStrike.Create).ToList();
-        foreach (var strike in strikes) await members[0].AddStrikeAsync(strike, Token).Within();
-        await members[0].ReleaseAsync(strikes[0].Fingerprint, "operator", strikes[0].At, Token).Within();
+        foreach (var strike in strikes) await members[0].AddStrikeAsync(strike, Cancel).Within();
+        await members[0].ReleaseAsync(strikes[0].Fingerprint, "operator", strikes[0].At, Cancel).Within();
         var expected = members[0].List();
 
         await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.KillAsync()));
         foreach (var node in _store.Cluster.Nodes) node.TearStreams();
-        await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.StartAsync(Token)));
+        await Task.WhenAll(_store.Cluster.Nodes.Select(node => node.StartAsync(Cancel)));
 
         await Wait.UntilAsync(() => _log.Events.Contains(Replaced), "the stream is replaced");
         members.Add(_store.Ledger(_log));
@@ -52,7 +50,7 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
     {
         var (repair, nodes) = await CreateRepairAsync();
 
-        Assert.False(await repair.TryDeleteAsync(nodes, Token));
+        Assert.False(await repair.TryDeleteAsync(nodes, Cancel));
 
         Assert.Contains(_log.Messages, message => message.Contains("is readable", StringComparison.Ordinal));
     }
@@ -65,7 +63,7 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
 
         // The process knows only the node that still responds, on which the stream cannot commit.
         hung.ForEach(node => node.Pause());
-        var isDeleted = await repair.TryDeleteAsync([nodes[0]], Token);
+        var isDeleted = await repair.TryDeleteAsync([nodes[0]], Cancel);
         hung.ForEach(node => node.Resume());
 
         Assert.False(isDeleted);
@@ -76,7 +74,7 @@ public sealed class PoisonStreamRepairTests(SharedRabbit shared) : IAsyncLifetim
     // Stores a strike and stops its writer, so that nothing could restore a deleted stream.
     private async Task<(PoisonStreamRepair Repair, IReadOnlyList<NodeSession> Nodes)> CreateRepairAsync()
     {
-        await using (var ledger = _store.Ledger()) await ledger.AddStrikeAsync(PoisonStrike.Create(1), Token).Within();
+        await using (var ledger = _store.Ledger()) await ledger.AddStrikeAsync(PoisonStrike.Create(1), Cancel).Within();
         var options = _store.Options with { Nodes = [_store.Options.Nodes[0]] };
         var broker = _store.Broker(options);
         await Wait.UntilAsync(() => broker.HealthyCluster.Count > 0, "the node is connected");

@@ -14,8 +14,6 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _store = new RabbitStore(await shared.ClusterAsync());
 
     public ValueTask DisposeAsync() => _store.DisposeAsync();
@@ -30,8 +28,8 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         await using var connection = await _store.ConnectAsync();
         await using var channel = await connection.CreateChannelAsync(
             new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true),
-            Token);
-        await channel.BasicPublishAsync("", Name("interactive"), Encoding.UTF8.GetBytes(text), Token);
+            Cancel);
+        await channel.BasicPublishAsync("", Name("interactive"), Encoding.UTF8.GetBytes(text), Cancel);
         await EnqueueAsync(queue, 2);
 
         await using var consumer = new Consumer(queue, credit: 1);
@@ -40,7 +38,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
         var second = await consumer.NextAsync();
 
         Assert.Equal((1, 2), (first.Ticket.Number(), second.Ticket.Number()));
-        var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Token);
+        var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Cancel);
         Assert.Equal(text, Encoding.UTF8.GetString(parked!.Body.Span));
         var said = Encoding.UTF8.GetString((byte[])parked.BasicProperties.Headers!["x-millrace-reason"]!);
         Assert.Contains(reason, said, StringComparison.Ordinal);
@@ -65,8 +63,8 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
 
         Assert.Equal(2, (await consumer.NextAsync()).Ticket.Number());
         await using var connection = await _store.ConnectAsync();
-        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
-        var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Token);
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Cancel);
+        var parked = await channel.BasicGetAsync($"{_store.Options.QueuePrefix}.dead", autoAck: true, Cancel);
         var said = Encoding.UTF8.GetString((byte[])parked!.BasicProperties.Headers!["x-millrace-reason"]!);
         Assert.Contains("limit of 5 deliveries", said, StringComparison.Ordinal);
         Assert.Equal(1, TicketSerializer.Read(parked.Body.Span).Value!.Number());
@@ -76,9 +74,9 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     public async Task Broker_WhenQueueHasWrongType_ReportsFixUntilQueueIsDeleted()
     {
         await using var connection = await _store.ConnectAsync();
-        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Cancel);
         await channel.QueueDeclareAsync(
-            Name("bulk"), durable: true, exclusive: false, autoDelete: false, cancellationToken: Token);
+            Name("bulk"), durable: true, exclusive: false, autoDelete: false, cancellationToken: Cancel);
         var broker = _store.Broker();
         var queue = _store.Queue(broker);
 
@@ -86,7 +84,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             () => broker.UnavailableReason?.Contains(Name("bulk"), StringComparison.Ordinal) == true,
             "the reason names the queue");
         Assert.Contains($"rabbitmqctl delete_queue {Name("bulk")}", broker.UnavailableReason, StringComparison.Ordinal);
-        await channel.QueueDeleteAsync(Name("bulk"), cancellationToken: Token);
+        await channel.QueueDeleteAsync(Name("bulk"), cancellationToken: Cancel);
 
         await EnqueueAsync(queue, 1);
         Assert.Null(broker.UnavailableReason);
@@ -110,7 +108,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
     public async Task Broker_WhenPasswordIsWrong_ReportsItWithoutThePassword()
     {
         var file = Path.GetTempFileName();
-        await File.WriteAllTextAsync(file, "not-the-password", Token);
+        await File.WriteAllTextAsync(file, "not-the-password", Cancel);
 
         var broker = _store.Broker(_store.Options with { PasswordFile = file });
 
@@ -138,7 +136,7 @@ public sealed class RabbitBadInputTests(SharedRabbit shared) : IAsyncLifetime
             "the reason names every node");
         Assert.False(queue.Health[0].IsHealthy);
 
-        await Task.WhenAll(nodes.Select(node => node.StartAsync(Token)));
+        await Task.WhenAll(nodes.Select(node => node.StartAsync(Cancel)));
 
         Assert.Equal(EnqueueOutcome.Stored, await enqueuing.Within());
         Assert.Equal(1, (await consumer.NextAsync()).Ticket.Number());

@@ -12,19 +12,17 @@ namespace Millrace.Queue.Tests.Rabbit;
 [Trait("Suite", "engines")]
 public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Ledger_WhenStreamIsDeleted_RedeclaresAndRestoresIt()
     {
         await using var store = new RabbitStore(await shared.ClusterAsync());
         var ledger = store.Ledger();
-        await ledger.AddStrikeAsync(PoisonStrike.Create(1), Token).Within();
+        await ledger.AddStrikeAsync(PoisonStrike.Create(1), Cancel).Within();
 
         await DeleteAndAwaitAsync(store, "poison");
 
         var other = store.Ledger();
-        await other.AddStrikeAsync(PoisonStrike.Create(2), Token).Within();
+        await other.AddStrikeAsync(PoisonStrike.Create(2), Cancel).Within();
         await Wait.UntilAsync(() => (ledger.List().Count, other.List().Count) == (2, 2), "both know both strikes");
     }
 
@@ -44,23 +42,23 @@ public sealed class RabbitDeletedQueueTests(SharedRabbit shared)
     {
         var name = $"{store.Options.QueuePrefix}.{suffix}";
         await using var connection = await store.ConnectAsync();
-        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
-        await channel.QueueDeleteAsync(name, cancellationToken: Token);
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Cancel);
+        await channel.QueueDeleteAsync(name, cancellationToken: Cancel);
         var start = TimeProvider.System.GetTimestamp();
         while (!await ExistsAsync(connection, name))
         {
             Assert.True(
                 TimeProvider.System.GetElapsedTime(start) < Wait.DefaultTimeout, $"{name} was not declared again.");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System, Cancel);
         }
     }
 
     private static async Task<bool> ExistsAsync(IConnection connection, string name)
     {
-        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Cancel);
         try
         {
-            await channel.QueueDeclarePassiveAsync(name, Token);
+            await channel.QueueDeclarePassiveAsync(name, Cancel);
             return true;
         }
         catch (OperationInterruptedException)

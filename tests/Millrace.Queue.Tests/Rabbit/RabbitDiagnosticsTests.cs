@@ -13,8 +13,6 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _store = new RabbitStore(await shared.ClusterAsync());
 
     public ValueTask DisposeAsync() => _store.DisposeAsync();
@@ -24,7 +22,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var options = _store.Options with { Nodes = [.. _store.Options.Nodes, new Uri("amqp://127.0.0.1:1")] };
 
-        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Token);
+        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Cancel);
 
         Assert.Equal(4, nodes.Count);
         Assert.All(nodes.Take(3), node => Assert.Null(node.Trouble));
@@ -58,7 +56,7 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
             await Wait.UntilAsync(
                 async () =>
                 {
-                    findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);
+                    findings = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Cancel);
                     return findings.Take(2).All(node => node.Trouble is null);
                 },
                 "the other nodes are healthy");
@@ -76,10 +74,10 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     public async Task CheckNodes_WhenPasswordIsWrong_ReportsLoginFailure()
     {
         var file = Path.GetTempFileName();
-        await File.WriteAllTextAsync(file, "wrong", Token);
+        await File.WriteAllTextAsync(file, "wrong", Cancel);
 
         var nodes = await new RabbitDiagnostics(
-            ToOptions.Create(_store.Options with { PasswordFile = file })).CheckNodesAsync(Token);
+            ToOptions.Create(_store.Options with { PasswordFile = file })).CheckNodesAsync(Cancel);
         File.Delete(file);
 
         Assert.All(nodes, node => Assert.Contains("rejected the user name or password", node.Trouble),
@@ -92,8 +90,8 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var options = _store.Options with { Heartbeat = TimeSpan.FromSeconds(2) };
 
-        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Token);
-        var usual = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Token);
+        var nodes = await new RabbitDiagnostics(ToOptions.Create(options)).CheckNodesAsync(Cancel);
+        var usual = await new RabbitDiagnostics(ToOptions.Create(_store.Options)).CheckNodesAsync(Cancel);
 
         Assert.All(nodes, node => Assert.Contains("Queue:Rabbit:Heartbeat to 00:00:05", node.Advice),
             throwIfEmpty: true);
@@ -105,19 +103,19 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
     {
         var node = _store.Cluster.Nodes[0];
         var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
-        var server = (await diagnostics.CheckNodesAsync(Token))[0].Server;
+        var server = (await diagnostics.CheckNodesAsync(Cancel))[0].Server;
 
         // RabbitMQ 4 has a delivery limit by default. RabbitMQ 3 needs a policy to set one and has no policy to disable
         // it.
         var is3 = server.StartsWith("RabbitMQ 3.", StringComparison.Ordinal);
         if (is3) await SetDeliveryLimitAsync(node, "20");
-        var advice = await diagnostics.CheckDeadLetterQueueAsync(Token) ?? "";
+        var advice = await diagnostics.CheckDeadLetterQueueAsync(Cancel) ?? "";
         Assert.Contains("deleted after 20 deliveries", advice, StringComparison.Ordinal);
         Assert.Contains("run: rabbitmqctl ", advice, StringComparison.Ordinal);
 
         var command = Regex.Matches(advice[advice.IndexOf("set_policy", StringComparison.Ordinal)..], "'[^']*'|[^ ]+");
         await node.ControlAsync(is3 ? ["clear_policy", "limit"] : [.. command.Select(word => word.Value.Trim('\''))]);
-        Assert.Null(await diagnostics.CheckDeadLetterQueueAsync(Token));
+        Assert.Null(await diagnostics.CheckDeadLetterQueueAsync(Cancel));
     }
 
     private Task<string> SetDeliveryLimitAsync(RabbitNode node, string deliveries) => node.ControlAsync(
@@ -136,11 +134,11 @@ public sealed class RabbitDiagnosticsTests(SharedRabbit shared) : IAsyncLifetime
         // Creating a broker registers the queues for cleanup.
         _store.Broker();
         var diagnostics = new RabbitDiagnostics(ToOptions.Create(_store.Options));
-        var (fit, none) = await diagnostics.CheckQueuesAsync(Token);
+        var (fit, none) = await diagnostics.CheckQueuesAsync(Cancel);
         Assert.Empty(none);
 
         var (fewer, misfits) = await new RabbitDiagnostics(
-            ToOptions.Create(_store.Options with { BulkMax = _store.Options.BulkMax - 1 })).CheckQueuesAsync(Token);
+            ToOptions.Create(_store.Options with { BulkMax = _store.Options.BulkMax - 1 })).CheckQueuesAsync(Cancel);
 
         Assert.Equal((6, 5), (fit, fewer));
         var misfit = Assert.Single(misfits);

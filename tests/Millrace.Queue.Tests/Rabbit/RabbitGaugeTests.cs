@@ -13,8 +13,6 @@ public sealed class RabbitGaugeTests(SharedRabbit shared) : IAsyncLifetime
 {
     private RabbitStore _store = null!;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _store = new RabbitStore(await shared.ClusterAsync());
 
     public ValueTask DisposeAsync() => _store.DisposeAsync();
@@ -24,7 +22,7 @@ public sealed class RabbitGaugeTests(SharedRabbit shared) : IAsyncLifetime
     {
         var queue = _store.Queue();
         await Wait.UntilAsync(() => Read("oldest.age", "bulk") is [0], "the empty queue has been polled");
-        await queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), Token).Within();
+        await queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), Cancel).Within();
 
         await Wait.UntilAsync(() => Read("oldest.age", "bulk") is [> 1], "the age grows");
         Assert.Equal([0], Read("consumers", "interactive"));
@@ -67,7 +65,7 @@ public sealed class RabbitGaugeTests(SharedRabbit shared) : IAsyncLifetime
         {
             IReadOnlyList<NodeCheckResult> results = [];
             await Wait.UntilAsync(
-                async () => (results = await diagnostics.CheckNodesAsync(Token)).All(result => result.IsBlocked),
+                async () => (results = await diagnostics.CheckNodesAsync(Cancel)).All(result => result.IsBlocked),
                 "the diagnostics find the alarm on every node");
             Assert.All(results, result => Assert.Contains($"a {resource} alarm", result.Trouble), throwIfEmpty: true);
 
@@ -83,7 +81,7 @@ public sealed class RabbitGaugeTests(SharedRabbit shared) : IAsyncLifetime
 
         await Wait.UntilAsync(() => Read("rabbit.alarm") is [0, 0], "the alarm has ended");
         await Wait.UntilAsync(
-            async () => (await diagnostics.CheckNodesAsync(Token)).All(result => result.Trouble is null),
+            async () => (await diagnostics.CheckNodesAsync(Cancel)).All(result => result.Trouble is null),
             "the diagnostics pass");
     }
 

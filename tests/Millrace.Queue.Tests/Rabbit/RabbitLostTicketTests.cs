@@ -12,20 +12,18 @@ namespace Millrace.Queue.Tests.Rabbit;
 [Trait("Suite", "engines")]
 public sealed class RabbitLostTicketTests(SharedRabbit shared)
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Lane_AfterAPurge_IsDrainedOnceItHasAConsumer()
     {
         await using var rabbit = new RabbitStore(await shared.ClusterAsync());
         var queue = rabbit.Queue();
         Assert.False(GetBulk().IsDrained);
-        await queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), Token).Within();
+        await queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), Cancel).Within();
         await Wait.UntilAsync(() => GetBulk().Depth > 0);
         await using var connection = await rabbit.ConnectAsync();
-        await using var channel = await connection.CreateChannelAsync(cancellationToken: Token);
+        await using var channel = await connection.CreateChannelAsync(cancellationToken: Cancel);
 
-        await channel.QueuePurgeAsync($"{rabbit.Options.QueuePrefix}.0.bulk", Token);
+        await channel.QueuePurgeAsync($"{rabbit.Options.QueuePrefix}.0.bulk", Cancel);
 
         await Wait.UntilAsync(() => GetBulk().Depth == 0);
         Assert.False(GetBulk().IsDrained);
@@ -45,18 +43,18 @@ public sealed class RabbitLostTicketTests(SharedRabbit shared)
         await using var worker = await MemberProcess.StartAsync(rabbit, Member.Worker, store);
         await using var consumer = new Consumer(worker.Queue, credit: 2);
         var (ticket, jobs) = (NumberedTicket.Create(1, Lane.Bulk), new JobRepository(store));
-        await worker.Queue.EnqueueAsync(ticket, Token).Within();
+        await worker.Queue.EnqueueAsync(ticket, Cancel).Within();
         var lease = await consumer.NextAsync();
         while (lease.Deliveries < 5)
         {
             await lease.ReleaseAsync(TimeSpan.Zero);
             lease = await consumer.NextAsync();
         }
-        Assert.False(await jobs.IsDeadLetterAsync(ticket.Id, Lane.Bulk, Token));
+        Assert.False(await jobs.IsDeadLetterAsync(ticket.Id, Lane.Bulk, Cancel));
 
         await lease.ReleaseAsync(TimeSpan.Zero);
 
-        await Wait.UntilAsync(() => jobs.IsDeadLetterAsync(ticket.Id, Lane.Bulk, Token));
-        Assert.False(await jobs.IsDeadLetterAsync(ticket.Id, Lane.Webhook, Token));
+        await Wait.UntilAsync(() => jobs.IsDeadLetterAsync(ticket.Id, Lane.Bulk, Cancel));
+        Assert.False(await jobs.IsDeadLetterAsync(ticket.Id, Lane.Webhook, Cancel));
     }
 }

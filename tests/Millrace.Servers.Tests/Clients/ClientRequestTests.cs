@@ -13,8 +13,6 @@ public sealed class ClientRequestTests
     private const string OtherRegion = "https://us.example.com/v1/jobs/1";
     private static readonly byte[] Image = [1, 2, 3];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Delete_AfterALostResponse_AffectsOnlyTheVersionThatItFound()
     {

@@ -28,8 +28,6 @@ public sealed class MiddlewareTests : IAsyncLifetime, IDisposable
     private StubServer _millrace = null!;
     private WebApplication _site = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync()
     {
         foreach (var name in "a.jpg,é 1%.jpg,a.css,members/a.jpg,slow.jpg,bad.jpg,cut.jpg".Split(','))

@@ -25,8 +25,6 @@ internal sealed class ScenarioServer : StubServer
         App.MapGet("/hook/{job}", ReplayAsync);
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Creates the tenants, and returns the environment variables that the scenarios read.</summary>
     public async Task<Dictionary<string, string>> SetUpAsync()
     {

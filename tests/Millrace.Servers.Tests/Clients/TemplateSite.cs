@@ -44,8 +44,6 @@ internal sealed class TemplateSite : IAsyncDisposable
 
     public LogLines Log { get; } = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>Starts the site with the named calls, in their order.</summary>
     public async Task StartAsync(string calls, string millrace)
     {

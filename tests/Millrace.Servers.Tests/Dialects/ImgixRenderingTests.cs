@@ -5,8 +5,6 @@ namespace Millrace.Servers.Tests.Dialects;
 /// <summary>Tests the formats and the pixels of imgix URLs against imgix's documentation.</summary>
 public sealed class ImgixRenderingTests(QueryDialectServer server) : IClassFixture<QueryDialectServer>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("rgb", "auto=compress", "progressive jpeg")]
     [InlineData("opaque-rgba", "auto=compress", "progressive jpeg")]

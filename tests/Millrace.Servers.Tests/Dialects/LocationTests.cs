@@ -9,8 +9,6 @@ namespace Millrace.Servers.Tests.Dialects;
 /// <summary>Checks results with ExifTool, on a server that has the guide's example mounts.</summary>
 public sealed class LocationTests(LocationTests.Server server) : IClassFixture<LocationTests.Server>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     // One alternative is selected from each part. The file name precedes any options in a query.
     [Theory]
     [InlineData("/_next/image?q=75&w= 64|640 &url=/")]

@@ -22,8 +22,6 @@ public sealed class QueryDialectTests(QueryDialectServer server) : IClassFixture
         "expires=253000000000", "chromasub=444", "lossless=0", "page=1",
     ];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     // Each builder has its own names for the modes that fit or fill the box, and for the size and the format.
     [Theory]
     [InlineData("js-core", "", "clip max", "crop min fill fillmax scale", "w h fm", 80)]

@@ -10,8 +10,6 @@ public sealed class MachineTests : IAsyncDisposable
 {
     private readonly UntidyHost _host = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Fact]

@@ -13,8 +13,6 @@ public sealed class NetworkTests : IAsyncDisposable
 
     private readonly UntidyHost _host = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public ValueTask DisposeAsync() => _host.DisposeAsync();
 
     [Fact]

@@ -9,8 +9,6 @@ namespace Millrace.Servers.Tests.Imgproxy;
 /// <summary>Tests the metrics that dashboards and alerts for imgproxy query.</summary>
 public sealed class MetricTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("", "")]
     [InlineData("imgproxy", "imgproxy_")]

@@ -13,8 +13,6 @@ public sealed class SourceTests(SourceServer server) : IClassFixture<SourceServe
 
     private static readonly byte[] Photo = CreatePhoto();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("specks")]
     [InlineData("noise")]

@@ -9,8 +9,6 @@ internal sealed partial class Member(MillraceProcess process) : IAsyncDisposable
 {
     private readonly HttpClient _client = new() { Timeout = Wait.DefaultTimeout };
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public string Url => process.Url;
 
     public string InternalUrl => process.Urls[1];

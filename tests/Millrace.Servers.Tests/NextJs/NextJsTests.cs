@@ -14,8 +14,6 @@ public sealed class NextJsTests
     private static readonly string[] AcceptHeaders =
         ["image/avif,image/webp,image/apng,image/*,*/*;q=0.8", "image/webp,*/*", "image/avif,image/*", "*/*"];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Site_ShowsItsImagesThroughMillrace_WhichMatchesItsOwnOptimizer()
     {

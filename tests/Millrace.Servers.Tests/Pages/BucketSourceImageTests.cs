@@ -13,8 +13,6 @@ public sealed class BucketSourceImageTests
 {
     private const string Bucket = "photos";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Get_WithAnS3Source_ServesOnlyExistingImagesFromAllowedBuckets()
     {

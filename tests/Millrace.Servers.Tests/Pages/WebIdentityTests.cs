@@ -26,8 +26,6 @@ public sealed class WebIdentityTests : IAsyncLifetime
     private readonly ConcurrentQueue<int> _objectStatuses = new();
     private StubServer _aws = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _aws = await StubServer.StartAsync(
         context => HttpMethods.IsPost(context.Request.Method) ? AssumeRoleAsync(context) : GetObjectAsync(context));
 

@@ -42,8 +42,6 @@ internal sealed class Proxy : IAsyncDisposable
 
     private string LogPath => _folder["proxy.log"];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static async Task<Proxy> StartAsync(ProxySample sample, ImageService images)
     {
         var proxy = new Proxy(sample, await Upstream.StartAsync(images.Service.Address));

@@ -11,8 +11,6 @@ public sealed class BackupDiskTests : IDisposable
 
     private readonly DataDirectories _all = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _all.Dispose();
 
     // Like NFS, FUSE renames a deleted file while it is open, so its directory cannot be removed.

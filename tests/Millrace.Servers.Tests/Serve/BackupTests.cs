@@ -16,8 +16,6 @@ public sealed class BackupTests : IDisposable
     private readonly ConcurrentQueue<string> _jobs = new();
     private volatile bool _isStopping;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _folder.Dispose();
 
     [Fact]

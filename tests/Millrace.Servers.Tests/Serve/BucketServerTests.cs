@@ -17,8 +17,6 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
 
     private readonly DataDirectories _all = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _all.Dispose();
 
     [Theory]

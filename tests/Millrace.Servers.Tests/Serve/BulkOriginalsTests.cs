@@ -18,8 +18,6 @@ public sealed class BulkOriginalsTests : IDisposable
     private readonly TemporaryDirectory _photos = new();
     private readonly TemporaryDirectory _exported = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         _photos.Dispose();

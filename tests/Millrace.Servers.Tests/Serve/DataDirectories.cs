@@ -16,8 +16,6 @@ internal sealed class DataDirectories : IDisposable
 
     private readonly TemporaryDirectory _folder = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <summary>The variables of the servers, and of the commands that <see cref="RunInAsync"/> runs.</summary>
     public (string Name, string Value)[] Environment { get; set; } = [];
 

@@ -23,8 +23,6 @@ public sealed partial class FirstStartTests
 
     private static readonly UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     [Trait("Length", "long")]
     public async Task Serve_KilledAtEachStepOfFirstStartup_StillPrintsAWorkingKey()

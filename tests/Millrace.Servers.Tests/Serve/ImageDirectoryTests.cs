@@ -9,8 +9,6 @@ namespace Millrace.Servers.Tests.Serve;
 /// <summary>Tests <c>serve --images</c>, the example URL that it prints, and cache purging.</summary>
 public sealed partial class ImageDirectoryTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Serve_WithImages_PrintsAWorkingImageUrl()
     {

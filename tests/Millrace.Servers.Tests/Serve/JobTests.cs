@@ -16,8 +16,6 @@ public sealed class JobTests
     private static readonly string Transforms =
         $$"""{"thumb":"{{Queries[0]}}","card":"{{Queries[1]}}","full":{"format":"png"} }""";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Job_WithThreeTransforms_MatchesSynchronousConversions()
     {

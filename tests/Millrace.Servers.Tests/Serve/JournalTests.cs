@@ -27,8 +27,6 @@ public sealed partial class JournalTests : IDisposable
     private readonly TemporaryDirectory _data = new();
     private readonly TcpListener _journal = new(IPAddress.Loopback, 0);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         _journal.Dispose();

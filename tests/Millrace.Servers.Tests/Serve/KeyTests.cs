@@ -17,8 +17,6 @@ public sealed partial class KeyTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("exif6-seeding.jpg");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Serve_InAnEmptyDirectory_PrintsAKeyThatSurvivesAKill()
     {

@@ -9,8 +9,6 @@ namespace Millrace.Servers.Tests.Serve;
 /// </summary>
 public sealed class ProxyTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("127.0.0.0/8", "/images", "https://pictures.example/images")]
     [InlineData("10.0.0.1", "", null)]

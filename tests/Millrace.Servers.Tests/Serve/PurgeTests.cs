@@ -8,8 +8,6 @@ namespace Millrace.Servers.Tests.Serve;
 /// <summary>Tests purges through the management service of <c>millrace serve</c>.</summary>
 public sealed class PurgeTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Purge_ByCommandOrByTheTenant_RemovesTheCachedImage()
     {

@@ -20,8 +20,6 @@ public sealed class RemoteStoreTests(RemoteStoreTests.LimitedBucket bucket)
     private const string Prefix = "millrace/";
     private const int Reset = 0;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private HttpClient Client => bucket.Server!.Client;
 
     [Fact]

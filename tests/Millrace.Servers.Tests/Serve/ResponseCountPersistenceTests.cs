@@ -14,8 +14,6 @@ public sealed class ResponseCountPersistenceTests
 
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Restart_AfterAKill_KeepsTheMonthlyCountsButNotTheHourlyCounts()
     {

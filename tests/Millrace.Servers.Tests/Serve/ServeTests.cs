@@ -17,8 +17,6 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
     private static readonly byte[] Photo = TestFiles.Photo("exif6-seeding.jpg");
     private readonly ServiceProcess _service = shared.Service;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Convert_WithTheStartupExample_ReturnsACorrectlyOrientedWebp()
     {

@@ -16,8 +16,6 @@ public sealed class SharedOriginalsTests
 {
     private const string Bucket = "originals";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Original_UploadedToOneServer_IsListedServedAndDeletedOnTheOther()
     {

@@ -10,8 +10,6 @@ public sealed class SmallDiskTests
 {
     private static readonly byte[] Photo = [.. TestFiles.Photo("p16-fossa.jpg"), .. new byte[4_200_000]];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Visitor_CannotFillTheDisk_AndDeletionsFreeAFullDisk()
     {

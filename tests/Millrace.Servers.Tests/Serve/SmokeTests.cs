@@ -15,8 +15,6 @@ public sealed class SmokeTests
 {
     private const string PhotoName = "p16-fossa.jpg";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Server_ConvertsByUrlByUploadAndAsAJob_AndQuarantinesAPoisonImage()
     {

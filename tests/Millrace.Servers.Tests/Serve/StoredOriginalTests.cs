@@ -15,8 +15,6 @@ public sealed class StoredOriginalTests
     private readonly ConcurrentDictionary<string, string> _attempted = new();
     private int _uploads;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Uploads_WhenTheServerIsKilled_AreCompleteAndCountedExactly()
     {

@@ -14,8 +14,6 @@ public sealed class SvgTests
     private static readonly byte[] Drawing =
         "<svg width='40' height='30' onload='evil()'><foreignObject/><circle r='9'/></svg>"u8.ToArray();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Serve_WithSvg_SanitizesAndWarnsOnEveryRoute()
     {

@@ -12,8 +12,6 @@ public sealed class WebhookTests
     private const string Secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
     private static readonly string[] Networks = ["127.0.0.1/32"];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Job_WithAWebhook_SendsASignedRequestAndLogsTheDelivery()
     {

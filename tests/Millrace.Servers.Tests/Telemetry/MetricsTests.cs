@@ -17,8 +17,6 @@ public sealed partial class MetricsTests
         "millrace_store_mismatch", "millrace_queue_cells_mismatch", "millrace_process_rejected",
     ];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Metrics_OfNewProcesses_MatchTheReference()
     {

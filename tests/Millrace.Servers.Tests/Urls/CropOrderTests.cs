@@ -8,8 +8,6 @@ namespace Millrace.Servers.Tests.Urls;
 
 public sealed class CropOrderTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task CropBeforeRotation_ServesAndSignsTheUrlsOfRelease04()
     {

@@ -34,8 +34,6 @@ internal sealed class SiteServer : IAsyncDisposable
     /// <summary>A client that sends the tenant's API key.</summary>
     public HttpClient Client => _service.Client;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     /// <param name="pictures">Further members of the section <c>Pictures</c>.</param>
     public static async Task<SiteServer> StartAsync(string pictures)
     {

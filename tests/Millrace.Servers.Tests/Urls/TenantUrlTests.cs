@@ -12,8 +12,6 @@ public sealed class TenantUrlTests
 {
     private const string Target = "/pr:thumb/f:auto/plain/original:///a.jpg";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Sign_ByTenantName_GivesAUrlThatTheEdgeServes()
     {

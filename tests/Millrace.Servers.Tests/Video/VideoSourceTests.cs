@@ -8,8 +8,6 @@ namespace Millrace.Servers.Tests.Video;
 
 public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoServer>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private HttpClient Client => server.Service.Client;
 
     [Theory]

@@ -29,7 +29,7 @@ public sealed class FileObjectStoreTests
         }
 
         var store = folder.Open();
-        await store.CompactAsync(Token);
+        await store.CompactAsync(Cancel);
 
         Assert.InRange(new FileInfo(path).Length, 1, 200_000);
         Assert.Equal("text", await store.GetAsync("kept"));
@@ -45,7 +45,7 @@ public sealed class FileObjectStoreTests
         await store.PutAsync("kept", "text");
         await Task.WhenAll(keys.Select(key => store.DeleteAsync(key)));
 
-        await store.CompactAsync(Token);
+        await store.CompactAsync(Cancel);
 
         var files = string.Concat(Directory.GetFiles(folder.Options.Folder).Select(File.ReadAllText));
         Assert.DoesNotContain("secret", files, StringComparison.Ordinal);
@@ -267,15 +267,15 @@ public sealed class FileObjectStoreTests
         using var held = other.Open();
 
         // Sweep once during the upload, and again when the file is complete but the row insert is blocked.
-        var put = store.PutAsync(ObjectKey.Parse("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Token);
-        await pipe.Writer.WriteAsync(half, Token);
+        var put = store.PutAsync(ObjectKey.Parse("a"), pipe.Reader.AsStream(), 2 * half.Length, PutMode.Create, Cancel);
+        await pipe.Writer.WriteAsync(half, Cancel);
         await Wait.UntilAsync(() => GetContentLength(folder) > 0);
-        var early = await sweeper.SweepAsync(Token);
+        var early = await sweeper.SweepAsync(Cancel);
         held.Connection.Execute("BEGIN IMMEDIATE");
-        await pipe.Writer.WriteAsync(half, Token);
+        await pipe.Writer.WriteAsync(half, Cancel);
         await pipe.Writer.CompleteAsync();
         await Wait.UntilAsync(() => GetContentLength(folder) == 2 * half.Length);
-        var late = await sweeper.SweepAsync(Token);
+        var late = await sweeper.SweepAsync(Cancel);
         held.Connection.Execute("ROLLBACK");
 
         Assert.Equal((default, default, PutOutcome.Stored), (early, late, await put));
@@ -313,7 +313,7 @@ public sealed class FileObjectStoreTests
         await Assert.ThrowsAsync<ObjectStoreException>(() => store.PutAsync("long", Long));
         time.Advance(folder.Options.OrphanAge * 2);
 
-        Assert.Equal(new(Deleted: 1, SetAside: 0), await store.SweepAsync(Token));
+        Assert.Equal(new(Deleted: 1, SetAside: 0), await store.SweepAsync(Cancel));
         Assert.Empty(folder.Contents);
     }
 
@@ -330,11 +330,11 @@ public sealed class FileObjectStoreTests
         var row = table.Read(ObjectKey.Parse("long"))!;
         table.Remove(row.Head.Key);
         time.Advance(folder.Options.OrphanAge * 2);
-        Assert.Equal(new(Deleted: 0, SetAside: 1), await store.SweepAsync(Token));
+        Assert.Equal(new(Deleted: 0, SetAside: 1), await store.SweepAsync(Cancel));
         Assert.NotNull(store.DescribeSetAside());
 
         table.Replace(row);
-        if (sweeps) await store.SweepAsync(Token);
+        if (sweeps) await store.SweepAsync(Cancel);
         else Assert.Equal(Long, await store.GetAsync("long"));
 
         Assert.Single(folder.Contents);
@@ -352,8 +352,6 @@ public sealed class FileObjectStoreTests
 
         Assert.Equal(ObjectStoreFault.Refused, Assert.Throws<ObjectStoreException>(folder.Open).Fault);
     }
-
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private static long GetContentLength(StoreDirectory folder) =>
         folder.Contents.Sum(path => new FileInfo(path).Length);

@@ -24,8 +24,6 @@ public sealed class LocalSourceStoreTests : IDisposable
         _originals = new LocalSourceStore(_folder);
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("/a b.jpg", "one")]
     [InlineData("a b.jpg", "one")]

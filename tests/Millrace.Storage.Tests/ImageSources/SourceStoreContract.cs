@@ -8,8 +8,6 @@ public abstract class SourceStoreContract : IAsyncLifetime
     /// <summary>The bucket, container or directory that contains the test images.</summary>
     protected const string Bucket = "millrace";
 
-    protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     protected ISourceStore Store { get; private set; } = null!;
 
     public async ValueTask InitializeAsync() => Store = await CreateStoreAsync();

@@ -18,8 +18,6 @@ public sealed class AccessRulesTests
 {
     private static readonly ConsoleEnvironment Offline = CreateEnvironment("http://127.0.0.1:1");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("/_management/v1/account/keys", "same-origin", 200)]
     [InlineData("/_management/v1/account/keys", "same-site", 403)]

@@ -6,8 +6,6 @@ namespace Millrace.WebConsole.Tests.Access;
 
 public sealed class OpenServerTests(ConsoleFixture console)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task HomePage_LinksToThePlayground_AndOperatorPagesNeedTheToken()
     {

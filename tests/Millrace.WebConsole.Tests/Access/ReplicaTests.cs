@@ -7,8 +7,6 @@ namespace Millrace.WebConsole.Tests.Access;
 
 public sealed class ReplicaTests(ConsoleFixture console)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task SignOut_InvalidatesCopiesOfItsCookieOnEveryReplica()
     {

@@ -8,8 +8,6 @@ namespace Millrace.WebConsole.Tests.Access;
 /// <summary>Tests the console's HTTP routes without a browser.</summary>
 public sealed class RequestTests(ConsoleFixture console)
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(null, null)]
     [InlineData("null", null)]

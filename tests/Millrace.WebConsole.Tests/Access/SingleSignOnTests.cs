@@ -6,8 +6,6 @@ namespace Millrace.WebConsole.Tests.Access;
 /// <summary>Signs in through nginx, whose default buffer allows 4 KiB of response headers.</summary>
 public sealed class SingleSignOnTests(SingleSignOnTests.Site site) : IClassFixture<SingleSignOnTests.Site>
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData("employee")]
     [InlineData("joiner")]

@@ -6,8 +6,6 @@ namespace Millrace.WebConsole.Tests.Tenants;
 
 public sealed class AccountTests(ConsoleFixture console)
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Key_IsShownOnceAndRevokedOnlyAfterConfirmation()
     {
@@ -24,7 +22,7 @@ public sealed class AccountTests(ConsoleFixture console)
         await page.Button($"Revoke {Name}").ClickAsync();
         await page.AnswerAsync("Cancel");
         Assert.DoesNotContain(key, await page.ContentAsync());
-        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(whoami, Token)).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync(whoami, Cancel)).StatusCode);
         await tab.CheckAsync();
 
         await page.Button($"Revoke {Name}").ClickAsync();

@@ -10,8 +10,6 @@ namespace Millrace.WebConsole.Tests.Tenants;
 /// <summary>Tests the pages that show a tenant's traffic: jobs, webhooks, usage and invoices.</summary>
 public sealed class ActivityTests(ConsoleFixture console)
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Job_AppearsWithItsResultDeliveryAndUsage()
     {
@@ -33,9 +31,9 @@ public sealed class ActivityTests(ConsoleFixture console)
         Assert.StartsWith("whsec_", Assert.Single(await page.TakeSecretsAsync()));
         using var photo = new ByteArrayContent(TestFiles.Photo("p2x-kodak23.jpg"));
         using var response = await client.PostAsync(
-            new Uri("v1/jobs?width=90&webhook=app", UriKind.Relative), photo, Token);
-        var job = (string)(await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Token))!["id"]!;
-        Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
+            new Uri("v1/jobs?width=90&webhook=app", UriKind.Relative), photo, Cancel);
+        var job = (string)(await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancel))!["id"]!;
+        Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Cancel));
 
         await page.OpenFromMenuAsync("jobs");
         await Expect(page.GetByRole(AriaRole.Row, new() { Name = job })).ToContainTextAsync("90 × 60");
@@ -63,6 +61,6 @@ public sealed class ActivityTests(ConsoleFixture console)
         await Expect(page.Locator(".chart-legend")).ToHaveTextAsync("local");
         await Expect(page.Locator(".chart-column > div")).ToHaveCountAsync(1);
         await tab.CheckAsync();
-        Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Token));
+        Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Cancel));
     }
 }

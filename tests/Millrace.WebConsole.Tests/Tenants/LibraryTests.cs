@@ -12,14 +12,12 @@ public sealed class LibraryTests(ConsoleFixture console)
     // 768 × 512 pixels.
     private const string Parrots = "p2x-kodak23.jpg";
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Folder_IsSortedAndSelectedInRanges_AndBackReturnsToThePosition()
     {
         using var shop = await Shop.CreateAsync(console, "Large folder");
         await Parallel.ForEachAsync(
-            Enumerable.Range(1, 89), Token, async (number, _) => await shop.UploadAsync($"a/{number}.jpg", Parrots));
+            Enumerable.Range(1, 89), Cancel, async (number, _) => await shop.UploadAsync($"a/{number}.jpg", Parrots));
         await shop.UploadAsync("a/90.jpg", "p2x-kodak13.jpg");
         await shop.UploadAsync("a/7b.jpg", Parrots);
         await using var tab = await shop.OpenAsync("originals");
@@ -152,10 +150,10 @@ public sealed class LibraryTests(ConsoleFixture console)
         }
 
         using var client = shop.CreateClient();
-        using var current = await client.GetAsync("v1/account/dialects", Token);
+        using var current = await client.GetAsync("v1/account/dialects", Cancel);
         client.DefaultRequestHeaders.IfMatch.Add(current.Headers.ETag!);
         var dialect = new { name = "imgproxy", options = (string[])["width", "format", "keep_copyright"] };
-        (await client.PutAsJsonAsync("v1/account/dialects", new { dialects = new[] { dialect } }, Token))
+        (await client.PutAsJsonAsync("v1/account/dialects", new { dialects = new[] { dialect } }, Cancel))
             .EnsureSuccessStatusCode().Dispose();
         await page.GoBackAsync();
         await Expect(page.GetByTestId("unversioned")).ToBeVisibleAsync();
@@ -168,12 +166,12 @@ public sealed class LibraryTests(ConsoleFixture console)
         await using (var first = await shop.OpenAsync("originals"))
             await Expect(first.Page.Locator(".tile img")).ToHaveJSPropertyAsync("naturalWidth", 400);
         using var client = shop.CreateClient();
-        (await client.PutAsJsonAsync("v1/account/budget", new { conversions = 1, hard = true }, Token))
+        (await client.PutAsJsonAsync("v1/account/budget", new { conversions = 1, hard = true }, Cancel))
             .EnsureSuccessStatusCode().Dispose();
         await Wait.UntilAsync(
             async () =>
             {
-                using var response = await client.GetAsync("v1/sources:convert?source=original:///none.jpg", Token);
+                using var response = await client.GetAsync("v1/sources:convert?source=original:///none.jpg", Cancel);
                 return response.StatusCode == HttpStatusCode.Forbidden;
             },
             "the budget is used up");
@@ -183,7 +181,7 @@ public sealed class LibraryTests(ConsoleFixture console)
 
         await Expect(second.Page.GetByTitle("a.jpg").Locator("img")).ToHaveJSPropertyAsync("naturalWidth", 400);
         await Expect(second.Page.GetByTitle("b.jpg").Locator("img")).ToHaveJSPropertyAsync("naturalWidth", 768);
-        using var preview = await client.GetAsync("v1/originals:preview?path=a.jpg", Token);
+        using var preview = await client.GetAsync("v1/originals:preview?path=a.jpg", Cancel);
         Assert.Equal((HttpStatusCode.OK, true), (preview.StatusCode, preview.Headers.CacheControl?.Private));
     }
 }

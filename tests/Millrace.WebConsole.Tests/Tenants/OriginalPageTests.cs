@@ -8,8 +8,6 @@ public sealed class OriginalPageTests(ConsoleFixture console)
 {
     private const string OtherPhoto = "p2x-kodak23.jpg";
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task FocalPoint_IsStoredAndChangesTheVersionsOfUrlsAndThumbnails()
     {
@@ -34,7 +32,7 @@ public sealed class OriginalPageTests(ConsoleFixture console)
         await page.Button("Save").ClickAsync();
 
         await Expect(page.GetByTestId("facts")).ToContainTextAsync("26% from the left, 40% from the top");
-        Assert.Equal(new(0.26, 0.4), (await shop.Originals.FindAsync("a.jpg", Token))!.FocalPoint);
+        Assert.Equal(new(0.26, 0.4), (await shop.Originals.FindAsync("a.jpg", Cancel))!.FocalPoint);
         await Expect(snippet).Not.ToHaveTextAsync(url);
         await tab.CheckAsync();
         await tab.ScreenshotAsync("focal-point");
@@ -51,7 +49,7 @@ public sealed class OriginalPageTests(ConsoleFixture console)
     public async Task Playground_ShowsTheStoredPoint_AndKeepsAnExplicitCenterInItsUrl()
     {
         using var shop = await Shop.CreateAsync(console, "Stored focus", "a.jpg");
-        await shop.Originals.SetFocalPointAsync("a.jpg", new(0.2, 0.7), cancellationToken: Token);
+        await shop.Originals.SetFocalPointAsync("a.jpg", new(0.2, 0.7), cancellationToken: Cancel);
         await using var tab = await shop.OpenAsync("playground?source=original:///a.jpg");
         var page = tab.Page;
 
@@ -97,7 +95,7 @@ public sealed class OriginalPageTests(ConsoleFixture console)
 
         await Expect(page.GetByTestId("facts")).ToContainTextAsync("768 × 512");
         Assert.Equal(["shoes/a #1.jpg"], await shop.ListAsync());
-        await shop.Originals.DeleteAsync("shoes/a #1.jpg", Token);
+        await shop.Originals.DeleteAsync("shoes/a #1.jpg", Cancel);
         await tab.GoAsync("originals/trash");
         var thumbnails = page.Locator(".trashed img");
         await Expect(thumbnails).ToHaveCountAsync(2);
@@ -121,11 +119,11 @@ public sealed class OriginalPageTests(ConsoleFixture console)
 
         await Expect(page.Locator(".toast-error")).ToHaveCountAsync(1);
         await Expect(page.GetByTestId("facts")).ToContainTextAsync("768 × 512");
-        Assert.Null((await shop.Originals.FindAsync("a.jpg", Token))!.FocalPoint);
+        Assert.Null((await shop.Originals.FindAsync("a.jpg", Cancel))!.FocalPoint);
         await shop.UploadAsync("a.jpg", Shop.Photo);
         await ReplaceAsync(page, TestFiles.Photo("p10-wine.jpg"));
         await Expect(page.GetByTestId("facts")).Not.ToContainTextAsync("768 × 512");
-        Assert.Equal(TestFiles.Photo(Shop.Photo), await shop.Originals.DownloadAsync("a.jpg", Token));
+        Assert.Equal(TestFiles.Photo(Shop.Photo), await shop.Originals.DownloadAsync("a.jpg", Cancel));
     }
 
     private static async Task ReplaceAsync(IPage page, byte[] content)

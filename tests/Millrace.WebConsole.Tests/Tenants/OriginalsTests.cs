@@ -15,8 +15,6 @@ public sealed class OriginalsTests(ConsoleFixture console)
 {
     private const string Name = "<img src=x> #1?.jpg";
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Original_IsUploadedReplacedOpenedAndDeleted()
     {
@@ -33,7 +31,7 @@ public sealed class OriginalsTests(ConsoleFixture console)
         await page.ChooseFileAsync(Name, TestFiles.Photo("p2x-kodak23.jpg"));
         await page.Button("Replace").ClickAsync();
         await Expect(tile).ToContainTextAsync("768 × 512");
-        Assert.Equal(TestFiles.Photo("p2x-kodak23.jpg"), await client.GetByteArrayAsync(url, Token));
+        Assert.Equal(TestFiles.Photo("p2x-kodak23.jpg"), await client.GetByteArrayAsync(url, Cancel));
         await page.ChooseFileAsync("notes.jpg", "These are notes."u8.ToArray());
         await Expect(page.GetByTestId("upload-error")).ToContainTextAsync("notes.jpg");
         tab.ExpectErrors("415");
@@ -44,7 +42,7 @@ public sealed class OriginalsTests(ConsoleFixture console)
         await page.Button("Delete").ClickAsync();
         await page.AnswerAsync("Delete");
         await Expect(page.Locator(".empty-state")).ToBeVisibleAsync();
-        Assert.Equal(HttpStatusCode.NotFound, (await client.GetAsync(url, Token)).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await client.GetAsync(url, Cancel)).StatusCode);
     }
 
     [Theory]
@@ -73,7 +71,7 @@ public sealed class OriginalsTests(ConsoleFixture console)
         await Expect(page.Locator("#blazor-error-ui")).ToBeHiddenAsync();
         await Expect(page.Locator("#components-reconnect-modal")).ToBeHiddenAsync();
         using var client = server.CreateClient(tenant.Key);
-        var stored = (await client.GetFromJsonAsync<JsonNode>("v1/originals?limit=1000", Token))!["originals"]!;
+        var stored = (await client.GetFromJsonAsync<JsonNode>("v1/originals?limit=1000", Cancel))!["originals"]!;
         Assert.Equal(
             files.Select(file => $"{file.Key} {Convert.ToHexStringLower(SHA256.HashData(file.Value))}").Order(),
             stored.AsArray().Select(each => $"{each!["path"]} {each["sha256"]}").Order());
@@ -121,9 +119,9 @@ public sealed class OriginalsTests(ConsoleFixture console)
         var photos = Directory.GetFiles(Path.Combine(TestFiles.Root, "tests", "corpus"), "p*.jpg").Order().Take(14);
         foreach (var (index, file) in photos.Index())
         {
-            using var content = new ByteArrayContent(await File.ReadAllBytesAsync(file, Token));
+            using var content = new ByteArrayContent(await File.ReadAllBytesAsync(file, Cancel));
             var path = (index < 10 ? "" : index < 12 ? "banners/" : "winter/") + Path.GetFileName(file);
-            (await client.PutAsync("v1/originals/" + path, content, Token)).EnsureSuccessStatusCode().Dispose();
+            (await client.PutAsync("v1/originals/" + path, content, Cancel)).EnsureSuccessStatusCode().Dispose();
         }
         await using var tab = await console.OpenAsync(server, tenant.Key, "originals");
         var (page, tiles) = (tab.Page, tab.Page.Locator(".tile"));
@@ -149,7 +147,7 @@ public sealed class OriginalsTests(ConsoleFixture console)
         await page.Button("Delete").ClickAsync();
         await page.AnswerAsync("Delete");
         await Expect(page.Locator(".empty-state")).ToBeVisibleAsync();
-        Assert.Equal(9, (int)(await client.GetFromJsonAsync<JsonNode>("v1/originals", Token))!["storedCount"]!);
+        Assert.Equal(9, (int)(await client.GetFromJsonAsync<JsonNode>("v1/originals", Cancel))!["storedCount"]!);
     }
 
     [Fact]

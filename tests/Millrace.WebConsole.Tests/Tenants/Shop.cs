@@ -13,8 +13,6 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
     public OriginalsClient Originals =>
         new MillraceClient(new() { BaseUrl = server.Url, ApiKey = key }, _http).Originals;
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     public static async Task<Shop> CreateAsync(ConsoleFixture console, string name, params string[] paths)
     {
         var server = await console.GetServerAsync();
@@ -30,11 +28,11 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
     public async Task UploadAsync(string path, string photo)
     {
         using var content = new MemoryStream(TestFiles.Photo(photo));
-        await Originals.UploadAsync(path, content, cancellationToken: Token);
+        await Originals.UploadAsync(path, content, cancellationToken: Cancel);
     }
 
     public async Task<string[]> ListAsync() =>
-        await Originals.ListAsync(cancellationToken: Token).Select(original => original.Path).ToArrayAsync(Token);
+        await Originals.ListAsync(cancellationToken: Cancel).Select(original => original.Path).ToArrayAsync(Cancel);
 
     public void Dispose() => _http.Dispose();
 }

@@ -6,15 +6,13 @@ namespace Millrace.WebConsole.Tests.Tenants;
 
 public sealed class TrashTests(ConsoleFixture console)
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Undo_RestoresOnlyTheLastDeletion()
     {
         using var shop =
             await Shop.CreateAsync(console, "Undo", "a.jpg", "a.jpg.old", "shoes/new.jpg", "shoes/old.jpg");
-        await shop.Originals.DeleteAsync("shoes/old.jpg", Token);
-        await shop.Originals.DeleteAsync("a.jpg.old", Token);
+        await shop.Originals.DeleteAsync("shoes/old.jpg", Cancel);
+        await shop.Originals.DeleteAsync("a.jpg.old", Cancel);
         await using var tab = await shop.OpenAsync("originals");
         var page = tab.Page;
 
@@ -65,7 +63,7 @@ public sealed class TrashTests(ConsoleFixture console)
     {
         string[] paths = ["<b>logo.jpg", "shoes-archive/old.jpg", "shoes/blue.jpg", "shoes/red.jpg"];
         using var shop = await Shop.CreateAsync(console, "Trash", paths);
-        foreach (var path in paths[..3]) await shop.Originals.DeleteAsync(path, Token);
+        foreach (var path in paths[..3]) await shop.Originals.DeleteAsync(path, Cancel);
         await shop.UploadAsync("shoes/red.jpg", "p2x-kodak23.jpg");
         await using var tab = await shop.OpenAsync("originals/trash");
         var (page, entries) = (tab.Page, tab.Page.GetByTestId("trashed"));
@@ -83,15 +81,15 @@ public sealed class TrashTests(ConsoleFixture console)
         await Expect(entries).ToHaveTextAsync(["shoes/red.jpg"]);
         await page.Button("Restore shoes/red.jpg").ClickAsync();
         await page.AnswerAsync("Cancel");
-        Assert.Equal(TestFiles.Photo("p2x-kodak23.jpg"), await shop.Originals.DownloadAsync("shoes/red.jpg", Token));
+        Assert.Equal(TestFiles.Photo("p2x-kodak23.jpg"), await shop.Originals.DownloadAsync("shoes/red.jpg", Cancel));
         await page.Button("Restore shoes/red.jpg").ClickAsync();
         await page.AnswerAsync("Replace");
         await Expect(page.Locator("tbody")).ToContainTextAsync("768 × 512");
-        Assert.Equal(TestFiles.Photo(Shop.Photo), await shop.Originals.DownloadAsync("shoes/red.jpg", Token));
+        Assert.Equal(TestFiles.Photo(Shop.Photo), await shop.Originals.DownloadAsync("shoes/red.jpg", Cancel));
 
         await page.Button("Delete matching").ClickAsync();
         await page.GetByRole(AriaRole.Dialog).WaitForAsync();
-        await shop.Originals.DeleteAsync("shoes/blue.jpg", Token);
+        await shop.Originals.DeleteAsync("shoes/blue.jpg", Cancel);
         await page.AnswerAsync("Delete");
         await Expect(entries).ToHaveTextAsync(["shoes/blue.jpg"]);
         await page.Field("Folder").FillAsync("");
@@ -118,7 +116,7 @@ public sealed class TrashTests(ConsoleFixture console)
         await page.Button("Replace").ClickAsync();
 
         await Expect(page.Locator("tbody")).ToContainTextAsync("768 × 512");
-        Assert.Equal(TestFiles.Photo(Shop.Photo), await shop.Originals.DownloadAsync("a.jpg", Token));
+        Assert.Equal(TestFiles.Photo(Shop.Photo), await shop.Originals.DownloadAsync("a.jpg", Cancel));
     }
 
     [Fact]
@@ -132,7 +130,7 @@ public sealed class TrashTests(ConsoleFixture console)
         await page.Button("Change period").ClickAsync();
         await page.AnswerAsync("Shorten");
         await page.Locator(".toast").WaitForAsync();
-        Assert.Equal(TimeSpan.Zero, (await shop.Originals.Trash.GetStatusAsync(Token)).Keep);
+        Assert.Equal(TimeSpan.Zero, (await shop.Originals.Trash.GetStatusAsync(Cancel)).Keep);
         await page.OpenFromMenuAsync("originals");
         await page.GetByLabel("Select page").CheckAsync();
         await page.Button("Delete").ClickAsync();

@@ -14,8 +14,6 @@ public sealed class HttpEdgeLinkTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Fetch_WhenGranted_ReturnsSourceWatermarkAndRemainingTime()
     {

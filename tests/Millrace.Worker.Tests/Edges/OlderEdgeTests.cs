@@ -6,8 +6,6 @@ namespace Millrace.Worker.Tests.Edges;
 /// <summary>Tests the HTTP edge link over real sockets, against a fake edge that each test configures.</summary>
 public sealed class OlderEdgeTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(400, "MRK3")]
     [InlineData(404, "MRK2")]

@@ -10,8 +10,6 @@ public sealed class ReleaseClaimTests
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(null)]
     [InlineData(StatusCodes.Status503ServiceUnavailable)]

@@ -12,8 +12,6 @@ public sealed class SilentEdgeTests
     private const string WebSocketKeyword = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Session_WhenPingsTimeOut_IsClosed()
     {

@@ -11,8 +11,6 @@ public sealed class StalledEdgeTests
 
     private readonly FakeTimeProvider _time = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Session_WhenEdgeResumes_IsUsedAgain()
     {

@@ -8,8 +8,6 @@ namespace Millrace.Worker.Tests.Jobs;
 [Trait("Suite", "engines")]
 public sealed class BriefJobTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Job_WithShortConversion_MayUseLastKernel()
     {

@@ -13,8 +13,6 @@ public sealed class JobAttemptLimitTests
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromMilliseconds(100);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     // The kernel exceeds the elapsed time limit but not the stall limit, which is how CPU starvation appears.
     [Fact]
     public async Task Job_WhenKernelIsStarvedOfCpu_DoesNotCountAttempt()

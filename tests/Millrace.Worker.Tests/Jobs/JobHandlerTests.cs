@@ -14,8 +14,6 @@ public sealed class JobHandlerTests
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
     private static readonly string[] Three = ["width=100&format=webp", "width=200", "width=50&format=png"];
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Job_WithManyTransforms_MatchesInteractiveResults()
     {

@@ -66,8 +66,6 @@ internal sealed class JobWorker : IAsyncDisposable
 
     public LeaseHealth Health => _host.Services.GetRequiredService<LeaseHealth>();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public static async Task<JobWorker> StartAsync(
         JobOptions? jobs = null, KernelPoolOptions? pool = null, TimeProvider? time = null)
     {

@@ -11,8 +11,6 @@ public sealed class SharedDecodeJobTests
 {
     private static readonly byte[] Photo = TestFiles.Photo("p16-fossa.jpg");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Job_WithSharedDecode_MatchesInteractiveResults()
     {

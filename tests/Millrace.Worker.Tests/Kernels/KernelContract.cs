@@ -16,8 +16,6 @@ public abstract class KernelContract : IAsyncLifetime
 
     protected abstract string Path { get; }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public async ValueTask InitializeAsync() => _kernel = await TestKernel.StartAsync(Path, Cancel);
 
     public async ValueTask DisposeAsync()

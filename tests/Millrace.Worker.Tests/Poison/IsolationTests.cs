@@ -13,8 +13,6 @@ namespace Millrace.Worker.Tests.Poison;
 [Trait("Suite", "engines")]
 public sealed class IsolationTests
 {
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -22,7 +20,7 @@ public sealed class IsolationTests
     {
         await using var worker = await RunningWorker.StartAsync();
         var regular = worker.Pool.ProcessIds;
-        await using var kernel = await ((IKernelProvider)worker.Pool).TakeQuarantineKernelAsync(Token);
+        await using var kernel = await ((IKernelProvider)worker.Pool).TakeQuarantineKernelAsync(Cancel);
         using var isolated = Process.GetProcessById(worker.Pool.ProcessIds.Except(regular).Single());
         if (killsIdle) Kill(regular.Take(1));
         await Wait.UntilAsync(() => !killsIdle || !worker.Pool.ProcessIds.Contains(regular.First()));
@@ -64,7 +62,7 @@ public sealed class IsolationTests
         worker.Edge.OnStarted = _ => started.TrySetResult();
         await AddStrikeAsync(round: 1);
         var converting = worker.ConvertAsync(ticket);
-        await started.Task.WaitAsync(Doubles.WaitTimeout, Token);
+        await started.Task.WaitAsync(Doubles.WaitTimeout, Cancel);
 
         await AddStrikeAsync(round: 2);
 
@@ -72,7 +70,7 @@ public sealed class IsolationTests
         Assert.Equal(2, Assert.Single(worker.Ledger.List()).Strikes);
 
         Task AddStrikeAsync(int round) =>
-            worker.Ledger.AddStrikeAsync(CreateStrike(worker, ticket, cause, round), Token);
+            worker.Ledger.AddStrikeAsync(CreateStrike(worker, ticket, cause, round), Cancel);
     }
 
     // A paused worker reports its hang late, after the edge has retried the image in isolation on this worker.
@@ -83,7 +81,7 @@ public sealed class IsolationTests
             RunningWorker.Faulty with { ConversionTimeout = TimeSpan.FromSeconds(2) });
         var retry = worker.Ticket(BadImage.Faulty("hang")) with { Strikes = 1 };
         await worker.ConvertAsync(retry);
-        await worker.Ledger.AddStrikeAsync(CreateStrike(worker, retry, CrashCause.Stall, round: 1), Token);
+        await worker.Ledger.AddStrikeAsync(CreateStrike(worker, retry, CrashCause.Stall, round: 1), Cancel);
 
         var next = await worker.ConvertAsync(worker.Ticket(BadImage.Faulty("hang")));
 

@@ -14,8 +14,6 @@ public sealed partial class KernelPoolTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
     private static readonly byte[] Good = TestFiles.Photo("p16-fossa.jpg");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private static KernelPoolOptions Faulty => TestKernel.Options(TestFiles.FaultyKernel);
 
     [Fact]

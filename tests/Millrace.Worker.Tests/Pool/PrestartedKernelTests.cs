@@ -14,8 +14,6 @@ public sealed class PrestartedKernelTests
     private readonly PrestartedKernel _prestarted = new(NullLogger.Instance);
     private int _starts;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Take_WhenPrepared_ReturnsKernelOnce()
     {

@@ -23,8 +23,6 @@ public sealed class KernelSlotsTests : IDisposable
 
     public KernelSlotsTests() => _slots = CreateSlots(Kernels);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose() => _services.Dispose();
 
     [Fact]

@@ -7,8 +7,6 @@ namespace Millrace.Worker.Tests.Scheduling;
 
 public sealed class LaneLimiterTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public void TryEnter_RespectsReservedSlotAndLimit()
     {

@@ -36,8 +36,6 @@ public sealed class ScheduledConversionTests : IDisposable
     public ScheduledConversionTests() =>
         _pending = new(_ledger, new Jitter(new Random(1)), _options, _time, NullLogger<PendingStrikes>.Instance);
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     public void Dispose()
     {
         _pending.Dispose();

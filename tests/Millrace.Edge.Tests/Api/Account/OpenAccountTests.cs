@@ -65,8 +65,6 @@ public sealed class OpenAccountTests
         Assert.Equal(written.Headers.ETag, named.Headers.ETag);
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private static Task<HttpResponseMessage> PostAsync(EdgeServer server, string action, object body) =>
         server.Client.PostAsJsonAsync("/v1/account/urls:" + action, body, Cancel);
 }

@@ -11,8 +11,6 @@ public sealed class AcceptanceStepTests
     private const int StepsMax = 20;
     private static readonly (string, string) Key = ("Idempotency-Key", "\"k\"");
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(false, false, false)]
     [InlineData(false, true, false)]

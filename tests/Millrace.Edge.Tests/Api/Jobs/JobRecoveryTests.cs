@@ -17,8 +17,6 @@ public sealed class JobRecoveryTests : IAsyncLifetime
     private JobServer _server = null!;
     private JobRecovery _recovery = null!;
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     private DateTimeOffset Now => _server.Parts.Time.GetUtcNow();
 
     private bool HasOpenJobs => _server.Store.Keys.Any(key => key.StartsWith(JobKeys.Open, StringComparison.Ordinal));

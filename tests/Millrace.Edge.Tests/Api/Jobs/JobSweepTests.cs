@@ -10,8 +10,6 @@ namespace Millrace.Edge.Tests.Api.Jobs;
 
 public sealed class JobSweepTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Sweep_ExpiredJob_DeletesImagesBeforeRecords()
     {

@@ -14,8 +14,6 @@ public sealed class SharedSweepTests
 {
     private static readonly JobsOptions Defaults = new();
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Sweep_OnThreeEdges_KeepsUpWithAThousandJobsPerSecond()
     {

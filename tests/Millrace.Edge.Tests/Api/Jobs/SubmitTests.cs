@@ -8,8 +8,6 @@ namespace Millrace.Edge.Tests.Api.Jobs;
 
 public sealed class SubmitTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Post_Image_IsStoredAndQueuedBeforeAcceptance()
     {

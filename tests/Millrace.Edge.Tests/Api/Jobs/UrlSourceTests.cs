@@ -14,8 +14,6 @@ namespace Millrace.Edge.Tests.Api.Jobs;
 /// <summary>Tests jobs whose source image is fetched from a URL, including source servers that misbehave.</summary>
 public sealed class UrlSourceTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Post_AllowedUrl_CopiesImageAtAcceptance()
     {

@@ -9,8 +9,6 @@ namespace Millrace.Edge.Tests.Delivery.Sources;
 /// <summary>Tests that one tenant or URL cannot exhaust the resources for fetching sources.</summary>
 public sealed class SourceIsolationTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(16, "third", "a", "b")]
     [InlineData(8, "a", "a")]

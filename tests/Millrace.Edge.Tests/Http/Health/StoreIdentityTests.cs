@@ -5,8 +5,6 @@ namespace Millrace.Edge.Tests.Http.Health;
 
 public sealed class StoreIdentityTests
 {
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task Read_WhenIdentityObjectWasDeleted_RestoresPreviousIdentity()
     {

@@ -14,8 +14,6 @@ public sealed class RequestDetailsTests
     private const string Setting = "Telemetry:RequestDetails";
     private const string Hidden = "client -, source -";
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(null, Hidden, Hidden)]
     [InlineData("Failures", Hidden, "client 127.0.0.1, source local:///none.png")]

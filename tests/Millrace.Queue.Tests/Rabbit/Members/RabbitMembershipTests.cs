@@ -16,8 +16,6 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
 
     private readonly MemoryObjectStore _bucket = new();
 
-    private static CancellationToken Token => TestContext.Current.CancellationToken;
-
     [Theory]
     [InlineData(Member.Worker, Lane.Bulk)]
     [InlineData(Member.Sender, Lane.Webhook)]
@@ -27,13 +25,13 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
         await using var edge = await MemberProcess.StartAsync(rabbit, Member.Edge, _bucket);
         await using var right = await MemberProcess.StartAsync(rabbit, role, _bucket);
         for (var number = 1; number <= 10; number++)
-            await edge.Queue.EnqueueAsync(NumberedTicket.Create(number, lane), Token).Within();
+            await edge.Queue.EnqueueAsync(NumberedTicket.Create(number, lane), Cancel).Within();
         await using var wrong = await MemberProcess.StartAsync(rabbit, role, new MemoryObjectStore());
         await using var wrongConsumer = new Consumer(wrong.Queue, 20, [Lane.Interactive, lane]);
         wrongConsumer.RequestNext();
         await Wait.UntilAsync(() => wrong.ReadGauge(StoreGauge) == 1);
 
-        await edge.Queue.EnqueueAsync(NumberedTicket.Create(11), Token).Within();
+        await edge.Queue.EnqueueAsync(NumberedTicket.Create(11), Cancel).Within();
 
         Assert.Equal(Lane.Interactive, (await wrongConsumer.NextAsync()).Ticket.Lane);
         await using var rightConsumer = new Consumer(right.Queue, 20, [lane]);
@@ -53,10 +51,10 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
         await Wait.UntilAsync(() => wrong.ReadGauge(StoreGauge) == 1);
         var job = NumberedTicket.Create(1, Lane.Bulk);
 
-        await Assert.ThrowsAsync<ObjectStoreException>(() => wrong.Queue.EnqueueAsync(job, Token).Within());
+        await Assert.ThrowsAsync<ObjectStoreException>(() => wrong.Queue.EnqueueAsync(job, Cancel).Within());
 
-        Assert.Equal(EnqueueOutcome.Stored, await edge.Queue.EnqueueAsync(job, Token).Within());
-        Assert.Equal(EnqueueOutcome.Stored, await wrong.Queue.EnqueueAsync(NumberedTicket.Create(2), Token).Within());
+        Assert.Equal(EnqueueOutcome.Stored, await edge.Queue.EnqueueAsync(job, Cancel).Within());
+        Assert.Equal(EnqueueOutcome.Stored, await wrong.Queue.EnqueueAsync(NumberedTicket.Create(2), Cancel).Within());
     }
 
     [Fact]
@@ -66,7 +64,7 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
         await using var worker = await MemberProcess.StartAsync(rabbit, Member.Worker, _bucket);
         await using var consumer = new Consumer(worker.Queue, 2);
 
-        await rabbit.Queue().EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), Token).Within();
+        await rabbit.Queue().EnqueueAsync(NumberedTicket.Create(1, Lane.Bulk), Cancel).Within();
 
         Assert.Equal(1, (await consumer.NextAsync()).Ticket.Number());
         Assert.Null(worker.ReadGauge(StoreGauge));
@@ -103,7 +101,7 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
         await using var edge = await MemberProcess.StartAsync(rabbit, Member.Edge, _bucket, cells: 2);
         await using var sender = await MemberProcess.StartAsync(rabbit, Member.Sender, _bucket, cells: 1);
 
-        await edge.Queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Webhook) with { Cell = 1 }, Token).Within();
+        await edge.Queue.EnqueueAsync(NumberedTicket.Create(1, Lane.Webhook) with { Cell = 1 }, Cancel).Within();
 
         await Wait.UntilAsync(() => (edge.ReadGauge(CellsGauge), sender.ReadGauge(CellsGauge)) == (1, 1));
         Assert.Contains(
@@ -116,7 +114,7 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
     private static async Task PassAsync(MemberProcess producer, Consumer consumer, Ticket ticket)
     {
         var cell = JobTickets.SelectCell(ticket.Tenant, producer.Queue.Health);
-        await producer.Queue.EnqueueAsync(ticket with { Cell = cell }, Token).Within();
+        await producer.Queue.EnqueueAsync(ticket with { Cell = cell }, Cancel).Within();
 
         // A slow broker can deliver an earlier ticket twice.
         for (var number = 0; number != ticket.Number();)
