@@ -30,7 +30,7 @@ internal sealed class BillingFixture : IDisposable
             "quiet": [ { "plan": "free", "from": "2020-01-01T00:00:00Z" } ] } }
         """;
 
-    private readonly TestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
 
     public MemoryObjectStore Store { get; set; } = new();
 

@@ -1,6 +1,7 @@
 using DuckDB.NET.Data;
 using Millrace.Core.Usage;
 using Millrace.Imaging.Formats;
+using Millrace.Testing;
 
 namespace Millrace.Billing.Tests;
 
@@ -19,7 +20,7 @@ internal static class SegmentFile
     /// </param>
     public static byte[] Write(IEnumerable<MarkedUsage> records, string columns = "*")
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "segment.parquet");
         using var connection = new DuckDBConnection("DataSource=:memory:");
         connection.Open();

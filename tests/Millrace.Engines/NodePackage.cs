@@ -21,7 +21,7 @@ internal static class NodePackage
     }
 
     /// <summary>Returns the absolute path of a file in a package directory.</summary>
-    public static string GetPath(string package, string file) => Path.Combine(FindRepository(), package, file);
+    public static string GetPath(string package, string file) => Path.Combine(Checkout.Root, package, file);
 
     private static string FindNode()
     {
@@ -29,12 +29,5 @@ internal static class NodePackage
         return folders.Select(folder => Path.Combine(folder, "node")).FirstOrDefault(File.Exists)
             ?? throw new FileNotFoundException(
                 "Node.js is not installed. Run as root: apt-get update && apt-get install -y nodejs npm");
-    }
-
-    private static string FindRepository()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Millrace.slnx"))) folder = folder.Parent!;
-        return folder.FullName;
     }
 }

@@ -4,19 +4,12 @@ namespace Millrace.Testing;
 internal static class Documents
 {
     /// <summary>Returns the table rows of a page whose first cell starts with inline code.</summary>
-    public static IEnumerable<string> TableRows(string name) => File.ReadLines(Path.Combine(Root(), "docs", name))
-        .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
+    public static IEnumerable<string> TableRows(string name) =>
+        File.ReadLines(Path.Combine(TestFiles.Root, "docs", name))
+            .Where(line => line.StartsWith("| `", StringComparison.Ordinal));
 
     /// <summary>Returns the fenced code blocks of a page that are in the given language.</summary>
     public static IEnumerable<string> Blocks(string name, string language) =>
-        File.ReadAllText(Path.Combine(Root(), "docs", name)).Split($"\n```{language}\n").Skip(1)
+        File.ReadAllText(Path.Combine(TestFiles.Root, "docs", name)).Split($"\n```{language}\n").Skip(1)
             .Select(text => text[..text.IndexOf("\n```", StringComparison.Ordinal)]);
-
-    /// <summary>Returns the root directory of the repository.</summary>
-    public static string Root()
-    {
-        var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Millrace.slnx"))) folder = Path.GetDirectoryName(folder)!;
-        return folder;
-    }
 }

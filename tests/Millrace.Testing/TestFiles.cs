@@ -1,10 +1,12 @@
+using Millrace.Engines;
+
 namespace Millrace.Testing;
 
 /// <summary>Locates the photographs and executables that tests use.</summary>
 internal static class TestFiles
 {
     /// <summary>The root directory of the repository.</summary>
-    public static string Root { get; } = FindRoot();
+    public static string Root => Checkout.Root;
 
     // The engines and e2e suites compile the kernels to native code, as for a release.
     private static bool IsNative { get; } = Environment.GetEnvironmentVariable("TEST_NATIVE") == "1";
@@ -70,12 +72,4 @@ internal static class TestFiles
     private static string Existing(string path, string command) => File.Exists(path)
         ? path
         : throw new FileNotFoundException($"'{path}' does not exist. Run '{command}'.", path);
-
-    private static string FindRoot()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Millrace.slnx")))
-            folder = folder.Parent;
-        return folder?.FullName ?? throw new InvalidOperationException("The tests must run inside the repository.");
-    }
 }

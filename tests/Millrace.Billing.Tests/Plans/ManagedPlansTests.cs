@@ -7,6 +7,7 @@ using Millrace.Hosting.Bills;
 using Millrace.Management;
 using Millrace.Management.Plans;
 using Millrace.Management.Tenants;
+using Millrace.Testing;
 
 namespace Millrace.Billing.Tests.Plans;
 
@@ -14,7 +15,7 @@ namespace Millrace.Billing.Tests.Plans;
 public sealed class ManagedPlansTests : IDisposable
 {
     private const string Actor = "tests";
-    private readonly TestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
     private readonly FakeTimeProvider _time = new(BillingFixture.At("2026-11-01T00:00:00Z"));
 
     public void Dispose() => _folder.Dispose();

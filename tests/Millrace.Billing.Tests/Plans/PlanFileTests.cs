@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Millrace.Billing.Plans;
 using Millrace.Core.Plans;
 using Millrace.Management.Plans;
+using Millrace.Testing;
 
 namespace Millrace.Billing.Tests.Plans;
 
@@ -87,7 +88,7 @@ public sealed class PlanFileTests
     [Fact]
     public void ReadDocument_ReturnsTheStrictRequestBody()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var path = Path.Combine(folder.Path, "basic.json");
         File.WriteAllText(path, """
             { "plan": "basic", "version": 3, "currency": "EUR", // From 'plans show'.

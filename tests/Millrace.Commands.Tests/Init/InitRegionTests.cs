@@ -110,7 +110,7 @@ public sealed class InitRegionTests
     [Fact]
     public async Task PackagedExampleSettings_AreValid()
     {
-        var examples = Directory.GetFiles(Path.Combine(Documents.Root(), "packaging/etc"), "*.json");
+        var examples = Directory.GetFiles(Path.Combine(TestFiles.Root, "packaging/etc"), "*.json");
 
         Assert.Equal(6, examples.Length);
         foreach (var file in examples) await CheckAsync(file);
@@ -119,7 +119,7 @@ public sealed class InitRegionTests
     [Fact]
     public void DocumentedCommands_MatchTheGeneratedSteps()
     {
-        var steps = File.ReadAllText(Path.Combine(Documents.Root(), "packaging/region/steps.sh"));
+        var steps = File.ReadAllText(Path.Combine(TestFiles.Root, "packaging/region/steps.sh"));
         var page = Documents.Blocks("operate/regions.md", "sh").ToList();
 
         var parts = steps.Split("\n# ").Where(part => char.IsAsciiDigit(part[0]))

@@ -4,6 +4,7 @@ using Millrace.Drills.History;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
 using Millrace.Drills.Tests.Checkers;
+using Millrace.Engines;
 
 namespace Millrace.Drills.Tests.Reporting;
 
@@ -41,7 +42,7 @@ public sealed class ReportTests
     [Fact]
     public void Manual_ListsEveryDrillAndItsGuarantee()
     {
-        var page = File.ReadAllText(Path.Combine(ScriptSandbox.Repository(), "docs/internals/drills.md"));
+        var page = File.ReadAllText(Path.Combine(Checkout.Root, "docs/internals/drills.md"));
 
         Assert.True(
             page == Guarantees.Replaced(page, Guarantees.CreateTable(AllDrills.List)), "Run ./dev drill --guarantees.");

@@ -14,8 +14,8 @@ internal sealed class ScriptSandbox : IDisposable
     /// <param name="scripts">Paths or patterns of the scripts to copy from this repository.</param>
     public ScriptSandbox(params string[] scripts)
     {
-        foreach (var path in scripts.SelectMany(script => Directory.GetFiles(Repository(), script)))
-            Write(Path.GetRelativePath(Repository(), path), File.ReadAllText(path));
+        foreach (var path in scripts.SelectMany(script => Directory.GetFiles(Checkout.Root, script)))
+            Write(Path.GetRelativePath(Checkout.Root, path), File.ReadAllText(path));
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
@@ -40,12 +40,5 @@ internal sealed class ScriptSandbox : IDisposable
         start.Environment["PATH"] = $"{_root}/bin:{Environment.GetEnvironmentVariable("PATH")}";
         var (exitCode, output, _) = await ChildProcess.RunAsync(start);
         return (exitCode, output);
-    }
-
-    public static string Repository()
-    {
-        var folder = AppContext.BaseDirectory;
-        while (!File.Exists(Path.Combine(folder, "Millrace.slnx"))) folder = Path.GetDirectoryName(folder)!;
-        return folder;
     }
 }

@@ -34,10 +34,10 @@ internal sealed class FeedServer : StubServer
     public static Task<FeedServer> StartAsync(MemoryFeed? feed = null) => ListenAsync(new FeedServer(feed ?? new()));
 
     /// <summary>Creates a feed client that tries the given addresses in order.</summary>
-    public static HttpIdentityFeed Client(IdentityTestDirectory folder, params string[] addresses) =>
+    public static HttpIdentityFeed Client(TemporaryDirectory folder, params string[] addresses) =>
         Client(folder, TimeProvider.System, addresses);
 
-    public static HttpIdentityFeed Client(IdentityTestDirectory folder, TimeProvider time, params string[] addresses)
+    public static HttpIdentityFeed Client(TemporaryDirectory folder, TimeProvider time, params string[] addresses)
     {
         var file = Path.Combine(folder.Path, "secret");
         File.WriteAllText(file, Secret + "\n");

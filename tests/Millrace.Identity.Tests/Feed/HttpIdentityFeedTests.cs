@@ -12,7 +12,7 @@ public sealed class HttpIdentityFeedTests : IDisposable
 {
     private static readonly IdentityReader Edge = new("edge-1", IdentityRole.Edge);
 
-    private readonly IdentityTestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
 
     public void Dispose() => _folder.Dispose();
 

@@ -10,7 +10,7 @@ namespace Millrace.Identity.Tests.Following;
 public sealed class BackupRestoreTests : IDisposable
 {
     private static readonly (string, string) NoDigests = ("Identity:DigestInterval", "01:00:00");
-    private readonly IdentityTestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
     private readonly MemoryFeed _feed = new() { History = "3-a" };
 
     public BackupRestoreTests() =>

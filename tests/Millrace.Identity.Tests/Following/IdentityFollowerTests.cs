@@ -5,7 +5,7 @@ namespace Millrace.Identity.Tests.Following;
 
 public sealed class IdentityFollowerTests : IDisposable
 {
-    private readonly IdentityTestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
     private readonly MemoryFeed _feed = new();
 
     public IdentityFollowerTests() =>
@@ -89,9 +89,9 @@ public sealed class IdentityFollowerTests : IDisposable
         {
             await first.UntilAsync(1, KeyStatus.Live);
         }
-        var bytes = await File.ReadAllBytesAsync(_folder.SnapshotFilePath, TestContext.Current.CancellationToken);
+        var bytes = await File.ReadAllBytesAsync(_folder["identity.copy"], TestContext.Current.CancellationToken);
         bytes[bytes.Length / 2] ^= 1;
-        await File.WriteAllBytesAsync(_folder.SnapshotFilePath, bytes, TestContext.Current.CancellationToken);
+        await File.WriteAllBytesAsync(_folder["identity.copy"], bytes, TestContext.Current.CancellationToken);
 
         await using (var second = await Follower.StartAsync(_feed, null, Folder))
         {

@@ -9,7 +9,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
 {
     private static readonly DateTimeOffset LastContact = DateTimeOffset.FromUnixTimeMilliseconds(1_790_000_000_123);
 
-    private readonly IdentityTestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
     private readonly IdentitySnapshotFile _file;
 
     public IdentitySnapshotFileTests() => _file = new IdentitySnapshotFile(_folder.Path);
@@ -52,7 +52,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         await _file.WriteAsync(CreateTable(40), LastContact, Cancel);
 
         // Truncates in place, because rewriting the file thousands of times is slow.
-        for (var length = new FileInfo(_folder.SnapshotFilePath).Length - 1; length >= 0; length--)
+        for (var length = new FileInfo(_folder["identity.copy"]).Length - 1; length >= 0; length--)
         {
             Change(file => RandomAccess.SetLength(file, length));
             var reading = _file.Read();
@@ -65,7 +65,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     public async Task Read_WhenAnyByteIsCorrupted_IsRejected()
     {
         await _file.WriteAsync(CreateTable(5), LastContact, Cancel);
-        var whole = await File.ReadAllBytesAsync(_folder.SnapshotFilePath, Cancel);
+        var whole = await File.ReadAllBytesAsync(_folder["identity.copy"], Cancel);
 
         for (var at = 0; at < whole.Length; at++)
         {
@@ -88,7 +88,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(
-                UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder.SnapshotFilePath));
+                UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder["identity.copy"]));
         }
     }
 
@@ -108,7 +108,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
 
     private void Change(Action<SafeFileHandle> change)
     {
-        using var file = File.OpenHandle(_folder.SnapshotFilePath, FileMode.Open, FileAccess.Write);
+        using var file = File.OpenHandle(_folder["identity.copy"], FileMode.Open, FileAccess.Write);
         change(file);
     }
 

@@ -13,7 +13,7 @@ public sealed class KillTests
     [InlineData(60, Traits = ["Length", "long"])]
     public async Task Record_WhenKilledAtAnyMoment_LosesNothingAndHasNoGaps(int kills)
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var (chance, total, epochs) = (new Random(20261125), 0, new HashSet<long>());
         for (var kill = 0; kill < kills; kill++)
         {
@@ -29,7 +29,7 @@ public sealed class KillTests
     [Fact]
     public async Task Record_WhenTheDiskIsTemporarilyFull_BuffersThenRejectsThenRecovers()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         await using var victim = new ChildProcess("dotnet", TestFiles.Victim, "journal", "full", folder.Path);
         var (acknowledged, words) = (new HashSet<Guid>(), new List<string>());
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Millrace.Metering.Journal;
+using Millrace.Testing;
 
 namespace Millrace.Metering.Tests.Journal;
 
@@ -15,7 +16,7 @@ public sealed partial class PageSizeTests
     {
         const int Epoch = 7;
         const int Records = 40;
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using var file = JournalFile.Create(folder.Path, 1, 256 << 10);
         file.WriteHeader(Epoch, 1);
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Tickets;
 using Millrace.Metering.Journal;
+using Millrace.Testing;
 
 namespace Millrace.Metering.Tests.Journal;
 
@@ -9,7 +10,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void Record_FromManyThreads_WritesAllRecordsAcrossFiles()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var made = Enumerable.Range(0, 2_000).Select(_ => Recorder.CreateRecord("t", Recorder.Noon)).ToList();
         using (var recorder = new Recorder(folder.Path, null, null))
         {
@@ -37,7 +38,7 @@ public sealed class UsageJournalTests
     [InlineData(40)]
     public void Recover_WhenTheTailIsTorn_TruncatesItAndKeepsCompleteRecords(int bytesMissing)
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(10);
         var file = Directory.EnumerateFiles(folder.Path, "*.journal", SearchOption.AllDirectories).Min()!;
         var bytes = File.ReadAllBytes(file);
@@ -57,7 +58,7 @@ public sealed class UsageJournalTests
     [InlineData(200)]
     public void Recover_WhenTheHeaderOrAnEarlyRecordIsDamaged_KeepsTheFile(int offset)
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(10);
         var file = Directory.EnumerateFiles(folder.Path, "*.journal", SearchOption.AllDirectories).Min()!;
         var bytes = File.ReadAllBytes(file);
@@ -73,7 +74,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void Record_WhenTheClockIsSetBack_StaysMonotonicAndStoresTheShift()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using (var recorder = new Recorder(folder.Path, null, null))
         {
             var journal = recorder.Pipeline.Journal;
@@ -92,7 +93,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void GetProgress_PreventsLaterRecordsFromHavingAnEarlierTime()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var time = new FakeTimeProvider(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
         var answeredAt = time.GetUtcNow();
@@ -108,7 +109,7 @@ public sealed class UsageJournalTests
     [Fact]
     public async Task Record_WhileAnotherWriteIsBlocked_BuffersAndWritesLater()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var time = new BlockingTimeProvider(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
         var journal = recorder.Pipeline.Journal;
@@ -131,7 +132,7 @@ public sealed class UsageJournalTests
     [Fact]
     public async Task Stop_WhileTheDiskHangs_DoesNotBlock()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         var time = new BlockingTimeProvider(Recorder.Noon);
         using var recorder = new Recorder(folder.Path, null, null, time);
         var journal = recorder.Pipeline.Journal;
@@ -154,7 +155,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void RemoveThrough_WhenAFilesLastRecordIsStillNeeded_KeepsTheFile()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using var recorder = new Recorder(folder.Path, null, null);
         var epoch = recorder.Pipeline.Journal.Epoch;
         while (epoch.GetFileNumbers() is not [_, _, _, ..])
@@ -174,7 +175,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void Record_LeavesTheLastByteOfEachPageUnused()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using (var recorder = new Recorder(folder.Path, null, null)) recorder.Record(2_000);
 
         var files = Directory.EnumerateFiles(folder.Path, "*.journal", SearchOption.AllDirectories)
@@ -190,7 +191,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void RejectionReason_WhenTheJournalIsFull_NamesTheSetting()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using var recorder = new Recorder(
             folder.Path, null, null, set: options => options with { JournalBytesMax = 64 * 1024 });
         var journal = recorder.Pipeline.Journal;
@@ -209,7 +210,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void NewEpoch_WhenTheClockIsBehindThePreviousEpoch_StillIncreases()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         long first;
         using (var recorder = new Recorder(folder.Path, null, null))
             first = recorder.Pipeline.Journal.Epoch.Name.Epoch;
@@ -222,7 +223,7 @@ public sealed class UsageJournalTests
     [Fact]
     public void Open_WhenTheDirectoryIsLocked_NamesTheSetting()
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         using var recorder = new Recorder(folder.Path, null, null);
 
         var refusal = Assert.Throws<IOException>(() => new Recorder(folder.Path, null, null));

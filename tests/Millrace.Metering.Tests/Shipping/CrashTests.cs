@@ -17,7 +17,7 @@ public sealed class CrashTests
     {
         for (var step = 1; ; step++)
         {
-            using var folder = new TestDirectory();
+            using var folder = new TemporaryDirectory();
             var (time, ledger, store) = (Clock(), new MemoryUsageLedger(), new MemoryObjectStore());
             var made = await RunUntilCrashAsync(
                 folder, time, ledger, store, new StoreFailure(step, happens, Lasts: true));
@@ -35,7 +35,7 @@ public sealed class CrashTests
         var chance = new Random(6);
         for (var history = 0; history < 20; history++)
         {
-            using var folder = new TestDirectory();
+            using var folder = new TemporaryDirectory();
             var (time, ledger, store) = (Clock(), new MemoryUsageLedger(), new MemoryObjectStore());
             var made = new List<UsageRecord>();
             for (var life = 0; life < 6; life++)
@@ -53,7 +53,7 @@ public sealed class CrashTests
     private static FakeTimeProvider Clock() => new(Recorder.Noon.AddMinutes(59));
 
     private static async Task<List<UsageRecord>> RunUntilCrashAsync(
-        TestDirectory folder, FakeTimeProvider time, MemoryUsageLedger ledger, MemoryObjectStore store,
+        TemporaryDirectory folder, FakeTimeProvider time, MemoryUsageLedger ledger, MemoryObjectStore store,
         StoreFailure failure)
     {
         (ledger.Failure, store.Failure) = (failure, failure);
@@ -69,7 +69,7 @@ public sealed class CrashTests
     }
 
     private static async Task RestartAndDrainAsync(
-        TestDirectory folder, FakeTimeProvider time, MemoryUsageLedger ledger, MemoryObjectStore store)
+        TemporaryDirectory folder, FakeTimeProvider time, MemoryUsageLedger ledger, MemoryObjectStore store)
     {
         ledger.Heal();
         store.Heal();
@@ -83,7 +83,7 @@ public sealed class CrashTests
     }
 
     private static Recorder Start(
-        TestDirectory folder, FakeTimeProvider time, MemoryUsageLedger ledger, MemoryObjectStore store) =>
+        TemporaryDirectory folder, FakeTimeProvider time, MemoryUsageLedger ledger, MemoryObjectStore store) =>
         new(folder.Path, ledger, store, time, options => options with { SegmentRecordsMax = 40, BatchRecordsMax = 30 });
 
     private static void AssertShippedExactlyOnce(

@@ -42,7 +42,7 @@ internal static class RawSegments
     /// <summary>Runs a query over all segments, which are exposed as the view <c>usage</c>.</summary>
     public static List<object[]> Query(MemoryObjectStore store, string sql)
     {
-        using var folder = new TestDirectory();
+        using var folder = new TemporaryDirectory();
         foreach (var key in store.Keys.Where(key => key.EndsWith(".parquet", StringComparison.Ordinal)))
         {
             var path = Path.Combine(folder.Path, key);

@@ -8,7 +8,7 @@ namespace Millrace.Metering.Tests.Shipping;
 
 public sealed class ShippingTests : IDisposable
 {
-    private readonly TestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
     private readonly FakeTimeProvider _time = new(Recorder.Noon.AddMinutes(59).AddSeconds(30));
     private readonly MemoryUsageLedger _ledger = new();
     private readonly MemoryObjectStore _store = new();

@@ -6,7 +6,7 @@ namespace Millrace.Metering.Tests.Shipping;
 /// <summary>Tests a busy process, in which new records arrive during every shipment.</summary>
 public sealed class SteadyTrafficTests : IDisposable
 {
-    private readonly TestDirectory _folder = new();
+    private readonly TemporaryDirectory _folder = new();
     private readonly FakeTimeProvider _time = new(Recorder.Noon);
     private readonly MemoryObjectStore _store = new();
 

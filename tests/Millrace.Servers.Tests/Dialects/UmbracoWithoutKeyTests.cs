@@ -25,7 +25,7 @@ public sealed class UmbracoWithoutKeyTests
     public async Task Sample_ServesAnySizeBelowTheMaximum_AndDropsALargerSide(string file)
     {
         var cancel = TestContext.Current.CancellationToken;
-        var text = await File.ReadAllTextAsync(Path.Combine(Documents.Root(), file), cancel);
+        var text = await File.ReadAllTextAsync(Path.Combine(TestFiles.Root, file), cancel);
         var settings = text.Split("```json")[^1].Split("```")[0];
         using var images = new TemporaryDirectory();
         images.Write("photo.png", PathDialectServer.CreatePhoto());

@@ -61,7 +61,7 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
         Write(key.ExportPkcs8PrivateKeyPem(), "proxy.key");
         Write($"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", "proxy-with-key.pem");
         return Replace(
-            File.ReadAllText(Path.Combine(Documents.Root(), "packaging", "proxy", name)),
+            File.ReadAllText(Path.Combine(TestFiles.Root, "packaging", "proxy", name)),
             [("/etc/ssl/millrace", folder.Path), ("edge-1:8080", upstream), ("edge-2:8080", upstream),
                 .. replacements]);
     }

@@ -6,7 +6,7 @@ namespace Millrace.Servers.Tests.Telemetry;
 /// <summary>Verifies that the alert rules, their tests and the runbook sections cover the same set of alerts.</summary>
 public sealed partial class AlertTests
 {
-    private static readonly string Monitoring = Path.Combine(Documents.Root(), "packaging", "monitoring");
+    private static readonly string Monitoring = Path.Combine(TestFiles.Root, "packaging", "monitoring");
 
     [Fact]
     public void Alerts_EachHaveARunbookSectionAndATest()
@@ -14,7 +14,7 @@ public sealed partial class AlertTests
         var alerts = Names(Rule(), Path.Combine(Monitoring, "alerts.yml"));
 
         Assert.True(alerts.Count > 10, $"Only {alerts.Count} alerts were found.");
-        Assert.Equal(alerts, Names(Section(), Path.Combine(Documents.Root(), "docs", "operate", "runbook.md")));
+        Assert.Equal(alerts, Names(Section(), Path.Combine(TestFiles.Root, "docs", "operate", "runbook.md")));
         Assert.Equal(alerts, Names(Case(), Path.Combine(Monitoring, "alerts.test.yml")));
     }
 

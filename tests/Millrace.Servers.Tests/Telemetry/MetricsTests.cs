@@ -108,7 +108,7 @@ public sealed partial class MetricsTests
     // Returns the metrics used by alert rules and dashboards. An alert on a metric that no process exposes would never
     // fire.
     private static IEnumerable<string> Monitored() => Directory
-        .EnumerateFiles(Path.Combine(Documents.Root(), "packaging", "monitoring"), "*", SearchOption.AllDirectories)
+        .EnumerateFiles(Path.Combine(TestFiles.Root, "packaging", "monitoring"), "*", SearchOption.AllDirectories)
         .Where(file => Path.GetExtension(file) is ".yml" or ".json")
         .SelectMany(file => Series().Matches(File.ReadAllText(file))).Select(match => match.Value).Distinct()
         .Where(name => !name.EndsWith("_bucket", StringComparison.Ordinal));
