@@ -22,7 +22,8 @@ internal sealed class Follower : IAsyncDisposable
 
     public IRegionDirectory Regions => _host.Services.GetRequiredService<IRegionDirectory>();
 
-    public ErrorLog Errors => _host.Services.GetServices<ILoggerProvider>().OfType<ErrorLog>().Single();
+    public IEnumerable<string> Errors => _host.Services.GetServices<ILoggerProvider>().OfType<LogLines>().Single().All
+        .Where(line => line.Level >= LogLevel.Error).Select(line => line.Text);
 
     public ProcessAcceptance Acceptance => _host.Services.GetRequiredService<ProcessAcceptance>();
 
@@ -44,7 +45,7 @@ internal sealed class Follower : IAsyncDisposable
         builder.Configuration.AddInMemoryCollection(quick.Concat(settings)
             .GroupBy(setting => setting.Item1).ToDictionary(group => group.Key, group => (string?)group.Last().Item2));
         if (time is not null) builder.Services.AddSingleton(time);
-        builder.Logging.ClearProviders().Services.AddSingleton<ILoggerProvider, ErrorLog>();
+        builder.Logging.ClearProviders().Services.AddSingleton<ILoggerProvider, LogLines>();
         builder.Services.AddSingleton<IIdentityFeed>(feed).AddIdentity(IdentityRole.Edge, seed: 1);
         builder.Services.AddSingleton<ProcessAcceptance>();
         var host = builder.Build();

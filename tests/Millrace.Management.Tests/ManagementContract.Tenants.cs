@@ -2,6 +2,7 @@ using Millrace.Core.Identity;
 using Millrace.Management.Store;
 using Millrace.Management.Tenants;
 using Millrace.Primitives;
+using Millrace.Testing;
 
 namespace Millrace.Management.Tests;
 
@@ -211,18 +212,18 @@ public abstract partial class ManagementContract
     [Fact]
     public async Task Purge_AfterAClockJump_IsPostponed()
     {
-        var time = new JumpingTimeProvider(Time);
+        var time = new ShiftedTime(Time);
         var app = await OpenWithPlanAsync(time, ("ClockRest", "01:00:00"));
         var tenant = await CreateTenantAsync(app);
         AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
         Time.Advance(TimeSpan.FromHours(2));
         await app.Housekeeping.RunOnceAsync(Cancel);
 
-        time.Jump(TimeSpan.FromDays(365));
+        time.Shift(TimeSpan.FromDays(365));
         await app.Housekeeping.RunOnceAsync(Cancel);
         var afterJump = await app.Tenants.FindAsync(tenant.Id, Cancel);
         Time.Advance(TimeSpan.FromMinutes(50));
-        time.Jump(TimeSpan.FromDays(-365));
+        time.Shift(TimeSpan.FromDays(-365));
         await app.Housekeeping.RunOnceAsync(Cancel);
         Time.Advance(TimeSpan.FromHours(2));
         await app.Housekeeping.RunOnceAsync(Cancel);

@@ -6,7 +6,7 @@ namespace Millrace.Testing;
 /// <summary>Captures log entries so that tests can inspect them.</summary>
 internal sealed class LogLines : ILoggerProvider
 {
-    public ConcurrentQueue<(LogLevel Level, string Text)> All { get; } = new();
+    public ConcurrentQueue<(LogLevel Level, int Event, string Text)> All { get; } = new();
 
     public ILogger CreateLogger(string categoryName) => new Category(this);
 
@@ -23,6 +23,6 @@ internal sealed class LogLines : ILoggerProvider
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception,
             Func<TState, Exception?, string> formatter) =>
-            lines.All.Enqueue((logLevel, $"{eventId.Id} {formatter(state, exception)} {exception}"));
+            lines.All.Enqueue((logLevel, eventId.Id, $"{eventId.Id} {formatter(state, exception)} {exception}"));
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Configuration;
@@ -48,7 +47,7 @@ internal sealed class Sender : IAsyncDisposable
 
     public WebhookObjects Objects => Get<WebhookObjects>();
 
-    public ConcurrentQueue<string> Log { get; } = [];
+    public LogLines Log => Get<LogLines>();
 
     public static Sender Create(
         DirectoryInfo folder, IEnumerable<WebhookEndpointSettings> endpoints, FakeTimeProvider? time = null,
@@ -59,16 +58,16 @@ internal sealed class Sender : IAsyncDisposable
             Settings(folder, [.. endpoints]).Concat(settings).GroupBy(pair => pair.Item1)
                 .ToDictionary(pair => pair.Key, pair => (string?)pair.Last().Item2)).Build();
         time ??= new FakeTimeProvider(new DateTimeOffset(2026, 11, 25, 3, 0, 0, TimeSpan.Zero));
-        Sender? sender = null;
+        var log = new LogLines();
         var services = new ServiceCollection()
             .AddSingleton<IConfiguration>(configuration)
             .AddSingleton<TimeProvider>(time)
-            .AddLogging(logging => logging.AddProvider(new Lines(line => sender!.Log.Enqueue(line))));
+            .AddSingleton(log)
+            .AddLogging(logging => logging.AddProvider(log));
         if (resolve is not null) services.AddSingleton(resolve);
         services.AddFileObjectStore().AddSqliteQueue().AddWebhookSender(seed: 1);
         change?.Invoke(services);
-        sender = new Sender(services.BuildServiceProvider(), time);
-        return sender;
+        return new Sender(services.BuildServiceProvider(), time);
     }
 
     public static WebhookEndpointSettings Endpoint(string url, string tenant = Tenant, string name = "main") =>
@@ -229,23 +228,4 @@ internal sealed class Sender : IAsyncDisposable
 
     private static IEnumerable<(string, string)> List(string place, IReadOnlyList<string> values) =>
         values.Index().Select(one => ($"{place}:{one.Index}", one.Item));
-
-    private sealed class Lines(Action<string> add) : ILoggerProvider, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            add($"{logLevel}: {formatter(state, exception)} {exception}");
-
-        public void Dispose()
-        {
-        }
-    }
 }

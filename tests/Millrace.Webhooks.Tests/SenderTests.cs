@@ -40,7 +40,7 @@ public sealed class SenderTests : IDisposable
         using var body = JsonDocument.Parse(heard.Body);
         Assert.Equal("job.succeeded", body.RootElement.GetProperty("type").GetString());
         Assert.Equal((1, 204), (delivery.Tries, delivery.Log.Single().Status));
-        Assert.DoesNotContain(sender.Log, line => line.Contains("MfKQ", StringComparison.Ordinal));
+        Assert.DoesNotContain(sender.Log.All, line => line.Text.Contains("MfKQ", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -118,7 +118,8 @@ public sealed class SenderTests : IDisposable
 
         var first = await sender.EnqueueJobAsync();
         await sender.UntilAsync(first, each => each.State == DeliveryState.Failed);
-        await Wait.UntilAsync(() => sender.Log.Any(line => line.Contains("was disabled", StringComparison.Ordinal)),
+        await Wait.UntilAsync(
+            () => sender.Log.All.Any(line => line.Text.Contains("was disabled", StringComparison.Ordinal)),
             "the endpoint is disabled");
         var second = await sender.EnqueueJobAsync();
         var skipped = await sender.UntilAsync(second, each => each.State == DeliveryState.Failed);

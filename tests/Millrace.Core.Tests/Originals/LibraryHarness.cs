@@ -16,7 +16,7 @@ internal sealed class LibraryHarness
     public static readonly GarbageLimit Limit = new(null, TimeSpan.FromSeconds(3));
     public static readonly WriteConditions Trashing = new() { UsesTrash = true, Garbage = Limit };
 
-    private readonly SkewedTime _clock;
+    private readonly ShiftedTime _clock;
 
     public LibraryHarness() => Store = new(_clock = new(Time));
 
@@ -31,9 +31,9 @@ internal sealed class LibraryHarness
     /// <summary>Runs an action while the clock of both the servers and the store is wrong.</summary>
     public async Task WithWrongClockAsync(int days, Func<Task> action)
     {
-        _clock.Error = TimeSpan.FromDays(days);
+        _clock.Shift(TimeSpan.FromDays(days));
         await action();
-        _clock.Error = TimeSpan.Zero;
+        _clock.Shift(TimeSpan.FromDays(-days));
     }
 
     public Task<WriteResult> TrashAsync(string path) => Open().DeleteAsync(Tenant, path, Trashing, Cancel);
@@ -90,18 +90,4 @@ internal sealed class LibraryHarness
     }
 
     public static string Fill(int digit, int length) => new((char)('0' + digit), length);
-
-    private sealed class SkewedTime(TimeProvider correct) : TimeProvider
-    {
-        public TimeSpan Error { get; set; }
-
-        public override long TimestampFrequency => correct.TimestampFrequency;
-
-        public override DateTimeOffset GetUtcNow() => correct.GetUtcNow() + Error;
-
-        public override long GetTimestamp() => correct.GetTimestamp();
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            correct.CreateTimer(callback, state, dueTime, period);
-    }
 }

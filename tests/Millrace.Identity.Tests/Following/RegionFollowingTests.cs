@@ -58,7 +58,7 @@ public sealed class RegionFollowingTests : IDisposable
         var calls = _feed.ChangeCalls;
         await Wait.UntilAsync(() => _feed.ChangeCalls >= calls + 3, "the follower has retried");
 
-        Assert.Contains("wrong-region", Assert.Single(follower.Errors.Messages), StringComparison.Ordinal);
+        Assert.Contains("wrong-region", Assert.Single(follower.Errors), StringComparison.Ordinal);
         Assert.Equal(KeyStatus.Live, follower.GetStatus(1));
         Assert.Equal(["management"], follower.Acceptance.RejectedBy);
         Assert.Null(follower.Acceptance.NotReadyReason);

@@ -95,9 +95,9 @@ public sealed class HttpEdgeLinkTests
                 () => worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
         }
 
-        Assert.Single(worker.Log.Lines, line => line.Event == 2030);
+        Assert.Single(worker.Log.All, line => line.Event == 2030);
         Assert.DoesNotContain(
-            worker.Log.Lines, line => line.Text.Contains("another-secret", StringComparison.Ordinal));
+            worker.Log.All, line => line.Text.Contains("another-secret", StringComparison.Ordinal));
     }
 
     [Theory]

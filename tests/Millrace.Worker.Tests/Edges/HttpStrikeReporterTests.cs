@@ -27,6 +27,6 @@ public sealed class HttpStrikeReporterTests
         await worker.Reporter.ReportAsync([Crash]);
 
         Assert.Equal(Crash, Assert.Single(second.Strikes));
-        Assert.Equal(warnings, worker.Log.Lines.Count(line => line.Event == NotReported));
+        Assert.Equal(warnings, worker.Log.All.Count(line => line.Event == NotReported));
     }
 }

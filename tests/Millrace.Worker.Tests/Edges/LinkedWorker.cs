@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -7,6 +6,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Formats;
+using Millrace.Testing;
 using Millrace.Worker.Edges;
 
 namespace Millrace.Worker.Tests.Edges;
@@ -45,7 +45,7 @@ internal sealed class LinkedWorker : IAsyncDisposable
 
     public WorkerIdentity Identity => _services.GetRequiredService<LocalWorker>().Identity;
 
-    public RecordingLog Log { get; } = new();
+    public LogLines Log { get; } = new();
 
     public static Ticket Ticket(string source, bool hedge = false) => new()
     {
@@ -65,25 +65,5 @@ internal sealed class LinkedWorker : IAsyncDisposable
     {
         await _services.DisposeAsync();
         File.Delete(_secretPath);
-    }
-}
-
-/// <summary>A logger that records every entry.</summary>
-internal sealed class RecordingLog : ILoggerProvider, ILogger
-{
-    public ConcurrentQueue<(int Event, string Text)> Lines { get; } = [];
-
-    public ILogger CreateLogger(string categoryName) => this;
-
-    public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => true;
-
-    public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-        Func<TState, Exception?, string> formatter) => Lines.Enqueue((eventId.Id, formatter(state, exception)));
-
-    public void Dispose()
-    {
     }
 }

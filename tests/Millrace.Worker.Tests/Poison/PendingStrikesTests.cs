@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Poison;
 using Millrace.Core.Retries;
+using Millrace.Testing;
 using Millrace.Worker.Poison;
 using Millrace.Worker.Tests.Edges;
 using Millrace.Worker.Tests.Leases;
@@ -15,7 +16,7 @@ public sealed class PendingStrikesTests
     [Fact]
     public async Task AddToLedger_WhenTenantExceedsCrashBudget_LogsOnce()
     {
-        using var log = new RecordingLog();
+        using var log = new LogLines();
         using var loggers = LoggerFactory.Create(builder => builder.AddProvider(log));
         using var pending = new PendingStrikes(
             new MemoryLedger(), new Jitter(new Random(1)), Options.Create(new LeaseOptions()), TimeProvider.System,
@@ -26,10 +27,10 @@ public sealed class PendingStrikesTests
         {
             await pending.AddToLedgerAsync(Strike(death, new WorkKind("gif/webp")), cancel);
             await pending.AddToLedgerAsync(Strike(100 + death, WorkKind.None), cancel);
-            Assert.Equal(death > 5 ? 1 : 0, log.Lines.Count(line => line.Event == BudgetSpent));
+            Assert.Equal(death > 5 ? 1 : 0, log.All.Count(line => line.Event == BudgetSpent));
         }
 
-        var said = log.Lines.Single(line => line.Event == BudgetSpent).Text;
+        var said = log.All.Single(line => line.Event == BudgetSpent).Text;
         Assert.Contains("anna", said, StringComparison.Ordinal);
         Assert.Contains("gif/webp", said, StringComparison.Ordinal);
     }

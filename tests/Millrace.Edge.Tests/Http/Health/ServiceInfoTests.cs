@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Core.Availability;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Health;
 
@@ -92,23 +93,16 @@ public sealed class ServiceInfoTests
     [Fact]
     public void Serialize_AfterClockIsSetBack_KeepsCounting()
     {
-        var time = new SettableClock();
+        var time = new ShiftedTime(new FakeTimeProvider(new DateTimeOffset(2026, 11, 30, 14, 47, 30, TimeSpan.Zero)));
         var answers = new ResponseCounters(time);
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
-        time.Wall = time.Wall.AddDays(-3);
+        time.Shift(TimeSpan.FromDays(-3));
         answers.GetCounter(ServiceDefinition.Edge).Count(ResponseKind.Good);
 
         Assert.All(
             ReadWindows(answers, ServiceDefinition.Edge),
             window => Assert.Equal(2, window.GetProperty("good").GetInt64()),
             throwIfEmpty: true);
-    }
-
-    private sealed class SettableClock : TimeProvider
-    {
-        public DateTimeOffset Wall { get; set; } = new(2026, 11, 30, 14, 47, 30, TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => Wall;
     }
 
     private static (bool Whole, double Availability, double BudgetLeft) ReadValues(JsonElement window) => (
