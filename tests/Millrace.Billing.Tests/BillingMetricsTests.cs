@@ -12,26 +12,15 @@ public sealed class BillingMetricsTests : IDisposable
 
     private readonly BillingFixture _office = new();
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-    private readonly Dictionary<string, double> _values = [];
-    private readonly MeterListener _listener = new();
+    private readonly MeterTotals _totals;
 
-    public BillingMetricsTests()
-    {
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            if (instrument.Meter.Scope == Factory) listener.EnableMeasurementEvents(instrument);
-        };
-        _listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => Add(instrument, value));
-        _listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => _values[instrument.Name] = value);
-        _listener.SetMeasurementEventCallback<double>((instrument, value, _, _) => _values[instrument.Name] = value);
-        _listener.Start();
-    }
+    public BillingMetricsTests() => _totals = new MeterTotals(Factory);
 
     private IMeterFactory Factory => _services.GetRequiredService<IMeterFactory>();
 
     public void Dispose()
     {
-        _listener.Dispose();
+        _totals.Dispose();
         _services.Dispose();
         _office.Dispose();
     }
@@ -74,17 +63,7 @@ public sealed class BillingMetricsTests : IDisposable
         Assert.Empty(Gauges.Read(Factory, "millrace.billing.archive.left"));
     }
 
-    private double this[string name]
-    {
-        get
-        {
-            _listener.RecordObservableInstruments();
-            return _values["millrace.billing." + name];
-        }
-    }
-
-    private void Add(Instrument instrument, long value) =>
-        _values[instrument.Name] = _values.GetValueOrDefault(instrument.Name) + value;
+    private double this[string name] => _totals["millrace.billing." + name];
 
     private BillingService CreateService() => new(
         _office.Store, null, _office.GetPlanHistory(), null, Options.Create(_office.Options),

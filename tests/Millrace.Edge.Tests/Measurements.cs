@@ -9,7 +9,7 @@ namespace Millrace.Edge.Tests;
 /// </summary>
 internal sealed class Measurements : IDisposable
 {
-    private readonly MeterListener _listener = new();
+    private readonly MeterListener _listener;
     private readonly Lock _lock = new();
     private readonly List<(string Name, string Tags)> _all = [];
     private TaskCompletionSource _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -17,17 +17,7 @@ internal sealed class Measurements : IDisposable
     public Measurements(IServiceProvider services)
     {
         var factory = services.GetRequiredService<IMeterFactory>();
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            if (instrument.Meter.Name == "Millrace.Edge" && instrument.Meter.Scope == factory)
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        _listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => Add(instrument, value, tags));
-        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Add(instrument, value, tags));
-        _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Add(instrument, value, tags));
-        _listener.Start();
+        _listener = MeterSample.Listen(factory, instrument => instrument.Meter.Name == "Millrace.Edge", Add);
     }
 
     /// <summary>
@@ -64,13 +54,13 @@ internal sealed class Measurements : IDisposable
         lock (_lock) return _all.Any(m => m.Name == instrument && m.Tags.StartsWith(value, StringComparison.Ordinal));
     }
 
-    private void Add<T>(Instrument instrument, T value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    private void Add(MeterSample sample)
     {
-        var text = $"={value};" + string.Concat(tags.ToArray().Select(tag => $"{tag.Key}={tag.Value};"));
+        var text = $"={sample.Value};" + string.Concat(sample.Tags.Select(tag => $"{tag.Key}={tag.Value};"));
         TaskCompletionSource woken;
         lock (_lock)
         {
-            _all.Add((instrument.Name, text));
+            _all.Add((sample.Name, text));
             woken = _more;
             _more = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -25,7 +24,7 @@ internal sealed class Recorder : IDisposable
         Time = time ?? new FakeTimeProvider(Noon);
         var options = new MeteringOptions { Folder = folder, Recorder = Name, FileBytes = 16 * 1024 };
         Pipeline = new MeteringPipeline(
-            Options.Create((set ?? (same => same))(options)), ledger, store, new MeteringMetrics(new Meters()),
+            Options.Create((set ?? (same => same))(options)), ledger, store, new MeteringMetrics(new NoMeters()),
             new Random(1), Time, log is null ? NullLoggerFactory.Instance : new LoggerFactory([log]));
     }
 
@@ -72,13 +71,4 @@ internal sealed class Recorder : IDisposable
     }
 
     public void Dispose() => Pipeline.Dispose();
-
-    private sealed class Meters : IMeterFactory
-    {
-        public Meter Create(MeterOptions options) => new(options);
-
-        public void Dispose()
-        {
-        }
-    }
 }

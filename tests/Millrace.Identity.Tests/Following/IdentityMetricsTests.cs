@@ -14,19 +14,12 @@ public sealed class IdentityMetricsTests
     {
         using var services = new ServiceCollection().AddMetrics().BuildServiceProvider();
         var factory = services.GetRequiredService<IMeterFactory>();
-        var seen = new Dictionary<string, long>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, to) =>
+        var seen = new Dictionary<string, double>();
+        using var listener = MeterSample.Listen(factory, one => one.Name == "millrace.identity.snapshots", sample =>
         {
-            if (instrument.Meter.Scope == factory && instrument.Name == "millrace.identity.snapshots")
-                to.EnableMeasurementEvents(instrument);
-        };
-        listener.SetMeasurementEventCallback<long>((_, value, tags, _) =>
-        {
-            var cause = (string)tags[0].Value!;
-            seen[cause] = seen.GetValueOrDefault(cause) + value;
+            var cause = (string)sample.Tags[0].Value!;
+            seen[cause] = seen.GetValueOrDefault(cause) + sample.Value;
         });
-        listener.Start();
         var known = new IdentityCache(Options.Create(new IdentityOptions()), TimeProvider.System);
 
         var metrics = new IdentityMetrics(factory, known);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
@@ -15,9 +14,8 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
     private const string Subscriptions = "millrace.queue.rabbit.subscriptions";
     private const string Returned = "millrace.queue.rabbit.returned";
 
-    private readonly MeterListener _listener = new();
-    private readonly ConcurrentDictionary<string, long> _counts = new();
     private readonly List<(Consumer Consumer, Task Running)> _workers = [];
+    private MeterTotals _counts = null!;
     private RabbitStore _store = null!;
     private RabbitTicketQueue _edge = null!;
 
@@ -26,13 +24,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         _store = new RabbitStore(await shared.ClusterAsync());
         var never = TimeSpan.FromHours(1);
         _store.Options = _store.Options with { Cells = 2, SilenceMax = never, ActiveSilenceMax = never };
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            if (instrument.Meter.Scope == _store.Meters) listener.EnableMeasurementEvents(instrument);
-        };
-        _listener.SetMeasurementEventCallback<long>(
-            (instrument, value, _, _) => _counts.AddOrUpdate(instrument.Name, value, (_, sum) => sum + value));
-        _listener.Start();
+        _counts = new MeterTotals(_store.Meters);
         _edge = _store.Queue();
     }
 
@@ -45,7 +37,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
             await consumer.DisposeAsync();
         }
         await _store.DisposeAsync();
-        _listener.Dispose();
+        _counts.Dispose();
     }
 
     [Fact]
@@ -85,7 +77,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         Assert.Equal(Enumerable.Range(0, 3_000), leased.Select(lease => lease.Ticket.Number()).Order());
         Assert.All(leased, lease => Assert.Equal(1, lease.Deliveries));
         Assert.Equal(60, _counts[Subscriptions]);
-        TestContext.Current.TestOutputHelper!.WriteLine($"{_counts.GetValueOrDefault(Returned)} tickets returned.");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{_counts.Count(Returned)} tickets returned.");
     }
 
     [Theory]
@@ -104,7 +96,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         Assert.Equal(Enumerable.Range(100, 30), idle.Select(lease => lease.Ticket.Number()).Order());
         Assert.All(idle, lease => Assert.Equal(1, lease.Deliveries));
         Assert.Equal(12, _counts[Subscriptions]);
-        await Wait.UntilAsync(() => _counts.GetValueOrDefault(Returned) > 0, "the returns are counted");
+        await Wait.UntilAsync(() => _counts.Count(Returned) > 0, "the returns are counted");
         // Each returned ticket, except a job, narrows the busy worker's window.
         if (!lane.IsDurable()) Assert.InRange(_counts[Returned], 1, 8);
     }
@@ -155,11 +147,11 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         var (_, second) = await StartWorkerAsync(credit: 1, peak: 20);
         await EnqueueAsync(first: 0, count: 2, cell: 0);
         await Wait.UntilAsync(() => first.Count + second.Count == 2, "both workers are full");
-        var before = _counts.GetValueOrDefault(Returned);
+        var before = _counts.Count(Returned);
 
         await EnqueueAsync(first: 2, count: 1, cell: 1, Lane.Bulk);
 
-        await Wait.UntilAsync(() => _counts.GetValueOrDefault(Returned) >= before + 3, "the job has moved three times");
+        await Wait.UntilAsync(() => _counts.Count(Returned) >= before + 3, "the job has moved three times");
         // The original and the copy both exist during a move.
         Assert.Contains(await CountMessagesAsync(cell: 1, Lane.Bulk), (string[])["1", "2"]);
     }
@@ -186,7 +178,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
 
         await EnqueueAsync(first: 0, count: 2, cell: 0);
 
-        await Wait.UntilAsync(() => _counts.GetValueOrDefault(Returned) > 0, "the buffered ticket is requeued");
+        await Wait.UntilAsync(() => _counts.Count(Returned) > 0, "the buffered ticket is requeued");
         Assert.True(await GetNextDeliveriesAsync(held) > 1);
     }
 
@@ -212,7 +204,7 @@ public sealed class WorkConservationTests(SharedRabbit shared) : IAsyncLifetime
         consumer.Credit.Tickets = credit;
         _workers.Add((consumer, consumer.HoldAllAsync(held.Enqueue)));
         await Wait.UntilAsync(
-            () => _counts.GetValueOrDefault(Subscriptions) >= _workers.Count * 6, "the worker has subscribed");
+            () => _counts.Count(Subscriptions) >= _workers.Count * 6, "the worker has subscribed");
         return (consumer, held);
     }
 

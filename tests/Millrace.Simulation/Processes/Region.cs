@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
 using Millrace.Simulation.Bugs;
@@ -11,11 +10,10 @@ namespace Millrace.Simulation.Processes;
 /// <summary>
 /// A simulated region: edges, workers, a broker, an object store and the management service on one timeline.
 /// </summary>
-internal sealed class Region : IMeterFactory
+internal sealed class Region : MeterOwner
 {
     public const int EdgeCount = 3;
 
-    private readonly List<Meter> _meters = [];
     private readonly Dictionary<SimImage, HashSet<SimProcess>> _started = [];
     private readonly HashSet<(Guid Ticket, SimProcess Worker)> _begun = [];
 
@@ -131,19 +129,6 @@ internal sealed class Region : IMeterFactory
     public bool IsBlamed(SimImage image) => image.Interruptions > 0
         || (_started.TryGetValue(image, out var workers)
             && workers.Any(worker => !worker.IsAlive || PartitionedWorkers.Contains(worker.Name)));
-
-    /// <inheritdoc/>
-    public Meter Create(MeterOptions options)
-    {
-        _meters.Add(new Meter(options.Name));
-        return _meters[^1];
-    }
-
-    /// <inheritdoc/>
-    public void Dispose()
-    {
-        foreach (var meter in _meters) meter.Dispose();
-    }
 
     private void RecordPoisonEvent(PoisonEvent happened)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Checkers;
 using Millrace.Simulation.Ports;
@@ -8,11 +7,10 @@ using Millrace.Simulation.VirtualTime;
 namespace Millrace.Simulation.Regions;
 
 /// <summary>Two or three regions of one to three edges each, which read the feed of one management service.</summary>
-internal sealed class FeedWorld : IMeterFactory
+internal sealed class FeedWorld : MeterOwner
 {
     private const int EdgesMax = 3;
     private static readonly string[] Names = ["eu", "us", "ap"];
-    private readonly List<Meter> _meters = [];
 
     public FeedWorld(Timeline line, PlantedBug bug)
     {
@@ -55,17 +53,4 @@ internal sealed class FeedWorld : IMeterFactory
 
     /// <summary>The regions whose edges never start again.</summary>
     public HashSet<string> Lost { get; } = [];
-
-    /// <inheritdoc/>
-    public Meter Create(MeterOptions options)
-    {
-        _meters.Add(new Meter(options.Name));
-        return _meters[^1];
-    }
-
-    /// <inheritdoc/>
-    public void Dispose()
-    {
-        foreach (var meter in _meters) meter.Dispose();
-    }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Millrace.Simulation.Bugs;
 using Millrace.Simulation.Ports;
 using Millrace.Simulation.VirtualTime;
@@ -8,10 +7,8 @@ namespace Millrace.Simulation.Usage;
 /// <summary>
 /// A simulated region for usage: recorders, an object store and a ledger.
 /// </summary>
-internal sealed class UsageRegion : IMeterFactory
+internal sealed class UsageRegion : MeterOwner
 {
-    private readonly List<Meter> _meters = [];
-
     /// <param name="name">The region's name, which is also the prefix of its process names.</param>
     public UsageRegion(UsageWorld world, string name, int recorders)
     {
@@ -70,18 +67,5 @@ internal sealed class UsageRegion : IMeterFactory
             OnUnexpectedException = fault => World.Checker.ReportException(name, fault),
             MayCrash = true
         };
-    }
-
-    /// <inheritdoc/>
-    public Meter Create(MeterOptions options)
-    {
-        _meters.Add(new Meter(options.Name));
-        return _meters[^1];
-    }
-
-    /// <inheritdoc/>
-    public void Dispose()
-    {
-        foreach (var meter in _meters) meter.Dispose();
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -8,6 +7,7 @@ using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Testing;
 
 namespace Millrace.Victim.Caches;
 
@@ -111,13 +111,4 @@ internal sealed class NumberedImageCache(
     private static ImageWarnings GetWarnings(int number) => (ImageWarnings)(number % 8);
 
     private static string GetTag(int number) => string.Create(CultureInfo.InvariantCulture, $"\"{number}\"");
-
-    private sealed class NoMeters : IMeterFactory
-    {
-        public Meter Create(MeterOptions options) => new(options);
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -7,6 +6,7 @@ using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Imaging.Formats;
 using Millrace.Metering;
+using Millrace.Testing;
 
 namespace Millrace.Victim.Journals;
 
@@ -28,7 +28,7 @@ internal sealed class RecordingScenario : IDisposable
             FlushInterval = TimeSpan.FromMilliseconds(10),
         };
         _recording = new MeteringPipeline(
-            Options.Create(options), null, null, new MeteringMetrics(new SimpleMeterFactory()), new Random(1),
+            Options.Create(options), null, null, new MeteringMetrics(new NoMeters()), new Random(1),
             TimeProvider.System, NullLoggerFactory.Instance);
         Print("ready");
     }
@@ -87,14 +87,4 @@ internal sealed class RecordingScenario : IDisposable
     }
 
     private static void Print(string line) => Console.Out.WriteLine(line);
-
-    /// <summary>A minimal meter factory that avoids the startup cost of a dependency injection container.</summary>
-    private sealed class SimpleMeterFactory : IMeterFactory
-    {
-        public Meter Create(MeterOptions options) => new(options);
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
@@ -6,6 +5,7 @@ using Millrace.Core.Objects;
 using Millrace.Storage;
 using Millrace.Storage.Files;
 using Millrace.Storage.S3;
+using Millrace.Testing;
 
 namespace Millrace.Victim.Objects;
 
@@ -38,14 +38,4 @@ internal static class Stores
     };
 
     private static Guid NewId() => new(RandomNumberGenerator.GetBytes(16));
-
-    /// <summary>A minimal meter factory that avoids the startup cost of a dependency injection container.</summary>
-    private sealed class NoMeters : IMeterFactory
-    {
-        public Meter Create(MeterOptions options) => new(options);
-
-        public void Dispose()
-        {
-        }
-    }
 }

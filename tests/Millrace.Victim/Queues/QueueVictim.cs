@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Millrace.Queue;
 using Millrace.Queue.Sqlite;
+using Millrace.Testing;
 
 namespace Millrace.Victim.Queues;
 

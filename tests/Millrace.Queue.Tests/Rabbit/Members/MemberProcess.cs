@@ -7,6 +7,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Members;
+using Millrace.Testing;
 
 namespace Millrace.Queue.Tests.Rabbit.Members;
 
@@ -36,18 +37,8 @@ internal sealed class MemberProcess(IHost host) : IAsyncDisposable
     /// <summary>Returns the value of a gauge, or null if it has none.</summary>
     public int? ReadGauge(string name)
     {
-        int? value = null;
         var meters = host.Services.GetRequiredService<IMeterFactory>();
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = (instrument, _) =>
-        {
-            if (instrument.Name == name && instrument.Meter.Scope == meters)
-                listener.EnableMeasurementEvents(instrument);
-        };
-        listener.SetMeasurementEventCallback<int>((_, measured, _, _) => value = measured);
-        listener.Start();
-        listener.RecordObservableInstruments();
-        return value;
+        return Gauges.Read(meters, name) is [.., var value] ? (int)value : null;
     }
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Millrace.Victim.Queues;
+namespace Millrace.Testing;
 
 /// <summary>A minimal meter factory that avoids the startup cost of a dependency injection container.</summary>
 internal sealed class NoMeters : IMeterFactory
