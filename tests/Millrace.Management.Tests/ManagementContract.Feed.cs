@@ -125,11 +125,13 @@ public abstract partial class ManagementContract
         }
         var table = await FollowAsync(app);
 
-        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Cancel));
+        AssertSuccess(
+            await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Cancel));
         var reaches = table.AppliedRevision;
         for (var rounds = 0; rounds < 3; rounds++)
         {
-            var page = IdentityPages.Split(await app.Feed.GetChangesAsync(Edge, reaches, TimeSpan.Zero, Cancel)).First();
+            var page =
+                IdentityPages.Split(await app.Feed.GetChangesAsync(Edge, reaches, TimeSpan.Zero, Cancel)).First();
             table.Apply(page);
             Assert.True(page.Reaches > reaches || page.Reaches == page.Head);
             reaches = page.Reaches;

@@ -191,7 +191,8 @@ public abstract partial class ManagementContract
         var tenant = await CreateTenantAsync(app);
         var key = await CreateKeyAsync(app, tenant.Id);
         var other = await CreateTenantAsync(app, "Other");
-        AssertSuccess(await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Cancel));
+        AssertSuccess(
+            await app.Extras.UpdateAsync(TestApp.Actor, tenant.Id, WithHost("img.example.com"), null, Cancel));
         AssertSuccess(await app.Tenants.DeleteAsync(TestApp.Actor, tenant.Id, null, Cancel));
 
         Time.Advance(TimeSpan.FromDays(29));
@@ -242,7 +243,8 @@ public abstract partial class ManagementContract
             TestApp.Actor, own.Id, new TenantChange { Overrides = new LimitOverrides { Burst = 7 } }, null, Cancel));
         var before = await FollowAsync(app);
 
-        AssertSuccess(await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Cancel));
+        AssertSuccess(
+            await app.Plans.PutAsync(TestApp.Actor, Plan, TestApp.Terms(requestsPerSecond: 99), null, Cancel));
         var told = await app.Feed.GetChangesAsync(Edge, before.AppliedRevision, TimeSpan.Zero, Cancel);
 
         var limits = Assert.Single(told.Entries.OfType<TenantEntry>()).Limits!;

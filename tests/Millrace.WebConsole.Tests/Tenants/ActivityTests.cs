@@ -32,7 +32,8 @@ public sealed class ActivityTests(ConsoleFixture console)
         using var photo = new ByteArrayContent(TestFiles.Photo("p2x-kodak23.jpg"));
         using var response = await client.PostAsync(
             new Uri("v1/jobs?width=90&webhook=app", UriKind.Relative), photo, Cancel);
-        var job = (string)(await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancel))!["id"]!;
+        var job =
+            (string)(await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancel))!["id"]!;
         Assert.True(await messages.WaitAsync(TimeSpan.FromMinutes(1), Cancel));
 
         await page.OpenFromMenuAsync("jobs");
