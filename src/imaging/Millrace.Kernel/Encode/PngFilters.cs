@@ -34,28 +34,36 @@ internal static class PngFilters
         Image image, Func<Image, Enums.ForeignPngFilter, bool, byte[]> encode,
         Func<PngContent, byte[]?> encodeQuickly)
     {
-        var rows = Math.Max(StripRowsMin, image.Height / RowsPerSampledRow / Strips);
-        if (image.Height > 2 * rows * Strips)
-        {
-            using var sample = Sample(image, rows);
-            double size = encode(sample, Enums.ForeignPngFilter.All, false).Length;
-            var density = size / sample.Width / sample.Height / (image.Bands - (image.HasAlpha() ? 1 : 0));
-            if (density < FlatBytesPerSampleMax && (long)image.Width * image.Height >= FlatPixelsMin
-                && encodeQuickly(PngContent.Flat) is { } flat)
-            {
-                return flat;
-            }
-            var ratio = size / encode(sample, Enums.ForeignPngFilter.None, false).Length;
-            if (ratio >= SampleRatioMax) return encode(image, Enums.ForeignPngFilter.None, true);
-            var content = density > GraphicBytesPerSampleMax ? PngContent.Photo : PngContent.Gradient;
-            if (content == PngContent.Photo || ratio < CertainRatioMax)
-                return encodeQuickly(content) ?? encode(image, Enums.ForeignPngFilter.All, true);
-        }
+        if (EncodeAsSampled(image, encode, encodeQuickly) is { } sampled) return sampled;
         // Other graphics are encoded both ways, so that they never grow.
         var filtered = encode(image, Enums.ForeignPngFilter.All, true);
         var plain = encode(image, Enums.ForeignPngFilter.None, true);
         return filtered.Length < plain.Length ? filtered : plain;
     }
+
+    // Returns null if the image is too small for a sample, or if the sample is not conclusive.
+    private static byte[]? EncodeAsSampled(
+        Image image, Func<Image, Enums.ForeignPngFilter, bool, byte[]> encode,
+        Func<PngContent, byte[]?> encodeQuickly)
+    {
+        var rows = Math.Max(StripRowsMin, image.Height / RowsPerSampledRow / Strips);
+        if (image.Height <= 2 * rows * Strips) return null;
+        using var sample = Sample(image, rows);
+        double size = encode(sample, Enums.ForeignPngFilter.All, false).Length;
+        var density = size / CountColorSamples(sample);
+        if (IsLargeAndFlat(image, density) && encodeQuickly(PngContent.Flat) is { } flat) return flat;
+        var ratio = size / encode(sample, Enums.ForeignPngFilter.None, false).Length;
+        if (ratio >= SampleRatioMax) return encode(image, Enums.ForeignPngFilter.None, true);
+        var content = density > GraphicBytesPerSampleMax ? PngContent.Photo : PngContent.Gradient;
+        if (content == PngContent.Gradient && ratio >= CertainRatioMax) return null;
+        return encodeQuickly(content) ?? encode(image, Enums.ForeignPngFilter.All, true);
+    }
+
+    private static double CountColorSamples(Image image) =>
+        (double)image.Width * image.Height * (image.Bands - (image.HasAlpha() ? 1 : 0));
+
+    private static bool IsLargeAndFlat(Image image, double density) =>
+        density < FlatBytesPerSampleMax && (long)image.Width * image.Height >= FlatPixelsMin;
 
     // Copies evenly spaced horizontal strips. Joining them with libvips takes longer than encoding an icon.
     private static Image Sample(Image image, int rows)
