@@ -80,23 +80,24 @@ internal static class CompareCommand
             parsed.GetValue(BenchOptions.Baseline)?.FullName);
         var sharp = hasSharp ? new SharpComparison(setup, sources) : null;
         var other = imgproxy is null ? null : new ImgproxyComparison(setup, new(sources, origin), imgproxy);
-        var wanted = parsed.GetValue(Jobs) ?? [];
-        EnsureKnown(wanted, [.. sharp?.Jobs ?? [], .. other?.Jobs ?? []]);
+        var isWanted = SelectJobs(parsed.GetValue(Jobs) ?? [], sharp, other);
 
         BenchOptions.PrintTitle("Compare", $"compare --rounds {setup.Rounds} --seconds {setup.Seconds}");
         Console.Out.WriteLine($"Versions: {versions}\n");
-        var isComplete = sharp is null || await sharp.RunAsync(IsWanted, cancellationToken);
-        isComplete &= other is null || await other.RunAsync(IsWanted, cancellationToken);
+        var isComplete = sharp is null || await sharp.RunAsync(isWanted, cancellationToken);
+        isComplete &= other is null || await other.RunAsync(isWanted, cancellationToken);
         return isComplete;
-
-        bool IsWanted(CompareJob job) => wanted.Length == 0 || wanted.Any(part => Matches(job, part));
     }
 
-    private static void EnsureKnown(string[] wanted, List<CompareJob> jobs)
+    private static Func<CompareJob, bool> SelectJobs(string[] parts, SharpComparison? sharp, ImgproxyComparison? other)
     {
-        if (wanted.FirstOrDefault(part => !jobs.Exists(job => Matches(job, part))) is not { } unknown) return;
-        var names = string.Join("\n  ", jobs.Select(job => job.Name).Distinct());
-        throw new ComparisonException($"No workload's name contains '{unknown}'. The names are:\n  {names}");
+        List<CompareJob> jobs = [.. sharp?.Jobs ?? [], .. other?.Jobs ?? []];
+        if (parts.FirstOrDefault(part => !jobs.Exists(job => Matches(job, part))) is { } unknown)
+        {
+            var names = string.Join("\n  ", jobs.Select(job => job.Name).Distinct());
+            throw new ComparisonException($"No workload's name contains '{unknown}'. The names are:\n  {names}");
+        }
+        return job => parts.Length == 0 || parts.Any(part => Matches(job, part));
     }
 
     private static bool Matches(CompareJob job, string part) => job.Name.Contains(part, StringComparison.Ordinal);

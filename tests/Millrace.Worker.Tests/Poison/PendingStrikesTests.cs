@@ -4,7 +4,6 @@ using Millrace.Core.Poison;
 using Millrace.Core.Retries;
 using Millrace.Testing;
 using Millrace.Worker.Poison;
-using Millrace.Worker.Tests.Edges;
 using Millrace.Worker.Tests.Leases;
 
 namespace Millrace.Worker.Tests.Poison;

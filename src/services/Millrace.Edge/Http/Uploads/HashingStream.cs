@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Millrace.Primitives;
 
 namespace Millrace.Edge.Http.Uploads;
 
