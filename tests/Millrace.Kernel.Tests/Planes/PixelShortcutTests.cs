@@ -56,6 +56,30 @@ public sealed class PixelShortcutTests(Kernels kernels)
         Assert.Equal(found.Rgba, (await kernels.RasterAsync(interlaced, query)).Rgba);
     }
 
+    // Rounding noise is invisible, but makes the file several times as large.
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 3)]
+    [InlineData(false, 4)]
+    [InlineData(true, 4)]
+    public async Task Gradient_KeepsItsEqualRowsOrColumnsEqual(bool isVertical, int bands)
+    {
+        var ramp = Image.Xyz(800, 800)[isVertical ? 1 : 0];
+        var colors = (ramp * [0.25, 0.125, 0.07, 0] + [20, 100, 60, 200]).ExtractBand(0, bands);
+        var source = colors.Cast(Enums.BandFormat.Uchar).Copy(interpretation: Enums.Interpretation.Srgb);
+
+        foreach (var width in (int[])[700, 550, 333])
+        {
+            var result = await kernels.ConvertAsync(source.PngsaveBuffer(), $"width={width}&format=png");
+
+            var found = Image.NewFromBuffer(result.Bytes);
+            var first = isVertical
+                ? found.Crop(0, 0, 1, width).Replicate(width, 1)
+                : found.Crop(0, 0, width, 1).Replicate(1, width);
+            Assert.Equal((width, 0), (width, (found - first).Abs().Max()));
+        }
+    }
+
     [Theory]
     [InlineData(61, 43, 1)]
     [InlineData(40, 33, 5)]

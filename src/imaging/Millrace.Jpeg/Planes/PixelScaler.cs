@@ -20,6 +20,15 @@ public sealed class PixelScaler : IDisposable
     // The vertical filter converts this many columns at a time, which fit the first-level cache as floats.
     private const int TileWidth = FloatRun.Length;
 
+    // Rounding errors would make equal rows or columns of the source differ in the result, which compresses badly. The
+    // vertical filter's sums are therefore rounded to 1/64, or to 1/4 if they are multiplied by alpha. Adding and
+    // subtracting one of these numbers does that.
+    private const float OpaqueRounder = 3 << 16;
+    private const float AlphaRounder = 3 << 20;
+
+    // This lies between two multiples of 1/64, so no rounding error can move such a sum to another level.
+    private const float Half = 0.5f + (1f / 128);
+
     private readonly FilterTaps _across;
     private readonly FilterTaps _down;
     private readonly int _pixelBytes;
@@ -118,6 +127,7 @@ public sealed class PixelScaler : IDisposable
         var band = MemoryMarshal.Cast<FloatRun, Vector128<float>>(_band.Runs.Slice(left, TileWidth));
         Span<FloatRun> row = stackalloc FloatRun[RgbaBytes];
         ReadOnlySpan<float> values = MemoryMarshal.Cast<FloatRun, float>(row);
+        var rounder = Vector128.Create(step == RgbaBytes ? AlphaRounder : OpaqueRounder);
         for (var y = 0; y < rows; y++)
         {
             var weights = _down.Weights(_rowsOut + y);
@@ -125,7 +135,7 @@ public sealed class PixelScaler : IDisposable
             for (var run = 0; run < step; run++) FloatRun.Sum(tile, start + run, step, weights, ref row[run]);
             // Without alpha, the fourth value of a pixel is ignored.
             for (var x = 0; x < TileWidth; x++)
-                band[(x * BandRows) + y] = Vector128.Create(values.Slice(x * step, RgbaBytes));
+                band[(x * BandRows) + y] = Vector128.Create(values.Slice(x * step, RgbaBytes)) + rounder - rounder;
         }
     }
 
@@ -171,7 +181,7 @@ public sealed class PixelScaler : IDisposable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint Round(Vector128<float> values)
     {
-        var words = Packing.ToWords(Vector128.ConvertToInt32Native(values + Vector128.Create(0.5f)).ToVector256());
+        var words = Packing.ToWords(Vector128.ConvertToInt32Native(values + Vector128.Create(Half)).ToVector256());
         return Packing.ToBytes(words, words).AsUInt32().ToScalar();
     }
 }
