@@ -32,6 +32,17 @@ public sealed class NarrowKeyTests(ManagedServer server) : IClassFixture<Managed
                 .Select(each => $"{each!["path"]}");
     }
 
+    [Fact]
+    public async Task KeyFile_ThatIsNotUtf8Text_IsAUsageError()
+    {
+        var file = server.Data.Write("wide.key", Encoding.Unicode.GetBytes("mr_key"));
+
+        var (code, _, errors) = await server.TryRunAsync($"originals list --key-file {file}");
+
+        Assert.Equal(2, code);
+        Assert.Contains(file, errors, StringComparison.Ordinal);
+    }
+
     private async Task<string> CreateKeyAsync(string scope)
     {
         var key = await server.RunJsonAsync($"keys create first --scopes originals:{scope}");
