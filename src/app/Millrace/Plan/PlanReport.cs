@@ -30,6 +30,7 @@ internal static class PlanReport
         text.AppendLine(Invariant(
             $"Each server has {figures.Cores:0.#} cores and {figures.Gbit:0.#} Gbit/s in each direction. The target ")
             + Invariant($"is at most {figures.BusyPercent:0.#} % load with one server of each type down."));
+        text.AppendLine("A serial load of 1 is the calculated ceiling of one process, which more cores do not raise.");
         foreach (var part in plan.Parts.Where(part => part.Servers < part.ServersNeeded))
             text.AppendLine(Invariant($"Too few {part.Name}: the target requires {part.ServersNeeded}."));
         text.AppendLine(DescribeCells(plan));
