@@ -2,6 +2,8 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 
@@ -34,8 +36,8 @@ public sealed partial class BrowserOriginTests
     [InlineData("rebound.example:81", "null", "same-origin", false)]
     public async Task DeletePrefix_DependsOnThePageThatSendsIt(string host, string? origin, string? site, bool deletes)
     {
-        await using var server = await JobServer.StartAsync(
-            null, ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
+        await using var server = await StartAsync(
+            ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
         (await server.SendAsync(HttpMethod.Put, Photo, FakeImages.Body())).EnsureSuccessStatusCode();
         (string Name, string? Value)[] headers = [("Host", host), ("Origin", origin), ("Sec-Fetch-Site", site)];
 
@@ -52,7 +54,7 @@ public sealed partial class BrowserOriginTests
     [Fact]
     public async Task LoopbackOrigin_WithoutTheWildcard_IsRejected()
     {
-        await using var server = await JobServer.StartAsync(null, ("Pictures:AllowOrigins:0", "https://shop.example"));
+        await using var server = await StartAsync(("Pictures:AllowOrigins:0", "https://shop.example"));
 
         using var response =
             await server.SendAsync(HttpMethod.Put, Photo, FakeImages.Body(), ("Origin", "http://localhost:3000"));
@@ -63,7 +65,7 @@ public sealed partial class BrowserOriginTests
     [Fact]
     public async Task OtherOrigin_CanOnlyReadConvertAndUseSignedUploads()
     {
-        await using var server = await JobServer.StartAsync();
+        await using var server = await StartAsync();
         var routes = ((IEndpointRouteBuilder)server.App).DataSources.SelectMany(source => source.Endpoints)
             .OfType<RouteEndpoint>();
         List<string> accepted = [];
@@ -91,7 +93,7 @@ public sealed partial class BrowserOriginTests
     [Fact]
     public async Task Conversion_ThatAsksForAJob_IsRejected()
     {
-        await using var server = await JobServer.StartAsync();
+        await using var server = await StartAsync();
 
         using var response = await server.SendAsync(
             HttpMethod.Post, "/v1/images:convert?width=9", FakeImages.Body(), OtherOrigin, ("Prefer", "respond-async"));
@@ -103,7 +105,7 @@ public sealed partial class BrowserOriginTests
     [Fact]
     public async Task SignedUpload_FromAnotherOrigin_IsStored()
     {
-        await using var server = await JobServer.StartAsync();
+        await using var server = await StartAsync();
         using var signed = await server.SendAsync(
             HttpMethod.Post, "/v1/originals:sign-upload", JsonContent.Create(new { path = "a.png" }));
         var url = JsonElement.Parse(await signed.TextAsync()).GetProperty("url").GetString()!;
@@ -116,12 +118,20 @@ public sealed partial class BrowserOriginTests
     [Fact]
     public async Task Wildcard_BesideAListedOrigin_StillLetsEveryPageRead()
     {
-        await using var server = await JobServer.StartAsync(
-            null, ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
+        await using var server = await StartAsync(
+            ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
 
         using var response = await server.GetAsync("/v1/originals", OtherOrigin);
 
         Assert.Equal(["*"], response.Headers.GetValues("Access-Control-Allow-Origin"));
+    }
+
+    // Without a converter, every upload would wait until its check for damage times out.
+    private static Task<JobServer> StartAsync(params (string Key, string Value)[] settings)
+    {
+        var converter = new FakeConverter(Converters.Echo);
+        var parts = new JobServerParts { Services = services => services.AddSingleton<IConverter>(converter) };
+        return JobServer.StartAsync(parts, settings);
     }
 
     [GeneratedRegex(@"\{[^}]*\}")]
