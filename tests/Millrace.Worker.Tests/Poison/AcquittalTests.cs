@@ -177,7 +177,12 @@ public sealed class AcquittalTests
         var ticket = worker.Ticket(Good);
         var before = await AddWorkerLossAsync(worker, ticket);
         var acquitted = WhenAcquitted(worker, before.Id);
-        var meanwhile = CreateLossStrike(worker, ticket) with { At = before.At.AddMinutes(-1) };
+        // A second strike without an attempt would quarantine the image, which stops its conversion.
+        var meanwhile = CreateLossStrike(worker, ticket) with
+        {
+            At = before.At.AddMinutes(-1),
+            Attempt = new(Round: 1, IsIsolated: false),
+        };
         worker.Edge.OnStarted = _ => Assert.True(
             worker.Ledger.AddStrikeAsync(meanwhile, TestContext.Current.CancellationToken).IsCompletedSuccessfully);
 
