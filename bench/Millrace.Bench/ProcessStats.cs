@@ -38,8 +38,13 @@ internal sealed record ProcessStats(
     }
 
     /// <summary>Returns the CPU time of a process tree, including children that have exited.</summary>
-    public static TimeSpan GetCpuTime(int root) =>
-        Tree(root).Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Own + process.Reaped);
+    public static TimeSpan GetCpuTime(int root)
+    {
+        var tree = Tree(root);
+        // A child that is reaped during the scan is missing from both the tree and its parent's time.
+        while (tree.Any(process => Read(process.Id)?.Reaped != process.Reaped)) tree = Tree(root);
+        return tree.Aggregate(TimeSpan.Zero, (sum, process) => sum + process.Own + process.Reaped);
+    }
 
     /// <summary>Returns the proportional set size (PSS), or 0 if the process has exited.</summary>
     public long ProportionalBytes() => ReadField($"/proc/{Id}/smaps_rollup", "Pss:") * 1024;

@@ -45,7 +45,9 @@ internal sealed class Contender(RunningServer server, CompareJob job, LoadGenera
     {
         var cpu = ProcessStats.GetCpuTime(server.ProcessId);
         var run = await SendAsync(passes, cancellationToken);
-        Cpu.Add((ProcessStats.GetCpuTime(server.ProcessId) - cpu).TotalMilliseconds / run.Milliseconds.Count);
+        var used = ProcessStats.GetCpuTime(server.ProcessId) - cpu;
+        if (used < TimeSpan.Zero) throw new ComparisonException($"The CPU time of {server.Name} has decreased.");
+        Cpu.Add(used.TotalMilliseconds / run.Milliseconds.Count);
         PerSecond.Add(run.PerSecond);
         _milliseconds.AddRange(run.Milliseconds);
         _lastPasses = passes;
