@@ -6,20 +6,20 @@ namespace Millrace.Plan;
 /// <summary>Divides the peak load by kind of request, and computes the resources that it uses.</summary>
 internal sealed class Workload(PlanFigures figures)
 {
-    /// <summary>Measured CPU time of an edge per cache hit, in ms.</summary>
+    /// <summary>CPU time of an edge per cache hit on a slow processor, in ms.</summary>
     private const double CacheHitMs = 0.1;
 
     /// <summary>
     /// Conversions per second that the locks and loops of one edge allow, with any number of cores. It is the lower of
     /// the ceilings that <c>./dev bench serving</c> calculates for uploads and for uncached URLs.
     /// </summary>
-    private const double EdgeCeiling = 22_800;
+    private const double EdgeCeiling = 23_300;
 
     /// <summary>The calculated ceiling of one edge for cache hits per second.</summary>
-    private const double CacheHitCeiling = 271_700;
+    private const double CacheHitCeiling = 281_600;
 
     /// <summary>The calculated ceiling of one worker, in conversions per second.</summary>
-    private const double WorkerCeiling = 28_500;
+    private const double WorkerCeiling = 22_900;
 
     private const string SerialUnit = "serial load";
 
