@@ -66,7 +66,11 @@ internal static class IdentityGen
             Originals = hosts.Length == 0 ? null : ["local:///anna/"],
             Hosts = hosts,
             Pictures = pictures,
-            Dialects = port is null ? null : [new() { Name = "nextjs", Sizes = hosts, Ttl = TimeSpan.Zero }],
+            Dialects = port is null ? null :
+            [
+                new() { Name = "nextjs", Sizes = hosts, Ttl = TimeSpan.Zero },
+                new() { Name = "thumbor", RespectOrientation = false },
+            ],
             Budgets = port is { } limit
                 ? [new(TenantBudget.Tenant, limit, true, [new(Guid.Empty, DateTimeOffset.UnixEpoch, 80, limit)])]
                 : null,

@@ -13,7 +13,8 @@ public sealed class PathDialectServer : IAsyncLifetime, IDisposable
     private const string Settings = $$"""
         { "Pictures": { "Dialects": [
           { "Name": "thumbor", "Key": "{{Key}}", "AllowUnsigned": true },
-          { "Name": "thumbor", "PathPrefix": "/upright", "RespectOrientation": true, "Sizes": ["100", "60x60"] },
+          { "Name": "thumbor", "PathPrefix": "/upright", "Sizes": ["100", "60x60"] },
+          { "Name": "thumbor", "PathPrefix": "/stored", "RespectOrientation": false },
           { "Name": "thumbor", "PathPrefix": "/plain", "IgnoreSmart": true },
           { "Name": "imgproxy", "PathPrefix": "/imgproxy" },
           { "Name": "imgproxy", "PathPrefix": "/sized", "Sizes": ["100", "60x60"] },

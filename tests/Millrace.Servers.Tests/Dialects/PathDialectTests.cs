@@ -92,7 +92,7 @@ public sealed class PathDialectTests(PathDialectServer server) : IClassFixture<P
         server.AddFile($"rotated.{format}", source);
         var url = $"/unsafe/100x0/filters:format(png)/rotated.{format}";
 
-        var (stored, upright) = (await server.GetBytesAsync(url), await server.GetBytesAsync("/upright" + url));
+        var (stored, upright) = (await server.GetBytesAsync("/stored" + url), await server.GetBytesAsync(url));
 
         new ExpectedImage(Whole, 100, 67).AssertMatches(server.Photo, stored, url);
         new ExpectedImage(Whole, 150, 100, image => image.Rotate(90)).AssertMatches(server.Photo, upright, url);

@@ -41,7 +41,8 @@ internal static class DialectsCommand
         Define<int?>("ttlSeconds", "--ttl", "Number of seconds for which browsers and CDNs can cache an image."),
         Define<bool?>("allowUnsigned", "--allow-unsigned", "Accept unsigned URLs in this dialect."),
         Define<bool?>("allowSvg", "--allow-svg", "With nextjs, return sanitized SVG sources."),
-        Define<bool?>("respectOrientation", "--respect-orientation", "With thumbor, apply the EXIF orientation."),
+        Define<bool?>("respectOrientation", "--respect-orientation",
+            "With thumbor, false ignores the EXIF orientation. Default: true."),
         Define<bool?>("ignoreSmart", "--ignore-smart", "With thumbor, ignore smart, as without detectors."),
         Define<bool?>("imagorFilters", "--imagor-filters", "With thumbor, let the filters work as in imagor."),
     ];

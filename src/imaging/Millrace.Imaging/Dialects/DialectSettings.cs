@@ -102,10 +102,10 @@ public sealed record DialectSettings
     public int SignatureLength { get; init; }
 
     /// <summary>
-    /// Whether <c>thumbor</c> applies the EXIF orientation, which other dialects always do. Default: false, as in
-    /// thumbor.
+    /// Whether <c>thumbor</c> applies the EXIF orientation, which other dialects always do. Turn it off if the
+    /// manual crops in your URLs refer to the pixels as they are stored. Default: true.
     /// </summary>
-    public bool RespectOrientation { get; init; }
+    public bool RespectOrientation { get; init; } = true;
 
     /// <summary>
     /// Whether <c>thumbor</c> ignores <c>smart</c> and crops by the alignment, as thumbor does without detectors.

@@ -61,7 +61,7 @@ internal sealed record DialectForm
     [Description("Whether nextjs returns SVG sources, sanitized, instead of rejecting them.")]
     public bool? AllowSvg { get; init; }
 
-    [Description("Whether thumbor applies the EXIF orientation, which other dialects always do.")]
+    [Description("Whether thumbor applies the EXIF orientation, which other dialects always do. Default: true.")]
     public bool? RespectOrientation { get; init; }
 
     [Description("Whether thumbor ignores smart and crops by the alignment, as it does without detectors.")]
@@ -109,7 +109,7 @@ internal sealed record DialectForm
         Ttl = TtlSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
         AllowUnsigned = AllowUnsigned ?? false,
         AllowSvg = AllowSvg ?? false,
-        RespectOrientation = RespectOrientation ?? false,
+        RespectOrientation = RespectOrientation ?? true,
         IgnoreSmart = IgnoreSmart == true,
         ImagorFilters = ImagorFilters == true,
     };
