@@ -87,7 +87,7 @@ internal sealed class NextJsSite : IAsyncDisposable
         [
             ("photo.jpg", 1500, 1001), ("tall.jpg", 701, 1403), ("turned.jpg", 900, 600), ("a b+é.png", 333, 333),
             ("strip.png", 1999, 37), ("photo.webp", 1001, 667), ("photo.avif", 400, 301), ("still.gif", 150, 101),
-            ("scan.tiff", 120, 80), ("old.bmp", 120, 80), ("icon.ico", 48, 48),
+            ("old.bmp", 120, 80), ("icon.ico", 48, 48),
         ];
         using var photo = new MagickImage(TestFiles.Photo(TestFiles.Photos[0]));
         photo.Strip();

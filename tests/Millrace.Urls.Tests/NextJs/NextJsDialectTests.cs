@@ -18,6 +18,20 @@ public sealed class NextJsDialectTests
     ];
 
     [Theory]
+    [InlineData(ImageFormat.Tiff)]
+    [InlineData(ImageFormat.Heic)]
+    [InlineData(ImageFormat.Jxl)]
+    public void Parse_ConvertsSourcesThatBrowsersCannotShow(ImageFormat format)
+    {
+        var url = Read("url=/a&w=64&q=75", new() { BaseUrl = Site });
+        var source = new ImageHeader(format, 600, 400);
+
+        Assert.False(url.SourceFormats!.IsUnprocessed(source));
+        Assert.Equal(ImageFormat.Webp, url.ChooseFormat("image/webp,*/*", source));
+        Assert.True(url.ChooseFormat("*/*", source) is ImageFormat.Jpeg or ImageFormat.Png);
+    }
+
+    [Theory]
     [InlineData("%2Fa%2520b.jpg%3Fv%3D1", Site, Site + "a%20b.jpg?v=1")]
     [InlineData("%2Fa%2520b.jpg%3Fv%3D1", "local:///", "local:///a b.jpg")]
     [InlineData("/a+b%2B.jpg", "s3://bucket", "s3://bucket/a b+.jpg")]

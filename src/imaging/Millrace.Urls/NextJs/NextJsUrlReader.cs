@@ -26,7 +26,7 @@ internal static class NextJsUrlReader
     private static readonly SourceFormatRules WithoutSvg = new()
     {
         Rejected = [ImageFormat.Svg, ImageFormat.Pdf, ImageFormat.Psd],
-        Unprocessed = [ImageFormat.Ico, ImageFormat.Bmp, ImageFormat.Jxl, ImageFormat.Heic, ImageFormat.Tiff],
+        Unprocessed = [ImageFormat.Ico, ImageFormat.Bmp],
         UnprocessedIfAnimated = [ImageFormat.Gif, ImageFormat.Png, ImageFormat.Webp],
         ConvertedToJpeg = [ImageFormat.Webp, ImageFormat.Avif],
     };
