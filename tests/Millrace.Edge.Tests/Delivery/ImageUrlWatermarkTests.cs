@@ -83,6 +83,31 @@ public sealed class ImageUrlWatermarkTests
     }
 
     [Fact]
+    public async Task Get_WithAMissingWatermark_DoesNotBlameThePhoto()
+    {
+        await using var server = await ImageUrlServer.StartAsync();
+
+        using var answer = await server.GetAsync($"/unsafe/wm:1/wmu:{Base64("local:///none.png")}{Photo}");
+
+        var text = await answer.TextAsync();
+        Assert.Contains("watermark image was not found", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("source image", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<img>a</img>")]
+    [InlineData("<span font='Serif'>a</span>")]
+    public async Task Get_WithInvalidMarkup_ListsTheAllowedTags(string text)
+    {
+        await using var server = await ImageUrlServer.StartAsync();
+
+        using var answer = await server.GetAsync($"/unsafe/wm:1/wmt:{Base64(text)}{Photo}");
+
+        Assert.Equal(404, (int)answer.StatusCode);
+        Assert.Contains("markup tags b, s, small", await answer.TextAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Get_WithHashsum_RejectsChangedSource()
     {
         await using var server = await ImageUrlServer.StartAsync();

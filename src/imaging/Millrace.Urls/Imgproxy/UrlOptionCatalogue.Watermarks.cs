@@ -19,11 +19,13 @@ public static partial class UrlOptionCatalogue
         Create(
             "watermark_url", ["wmu"], $"a URL in {Base64}", "URL of an image to use instead of the server's watermark.",
             (ref d, ref a) => ReadBase64Text(ref d.Watermark.Url, ref a), mayBeEmpty: true),
-        Create("watermark_text", ["wmt"], $"up to {Watermark.TextLengthMax} characters in {Base64}",
-            "Text to use as the watermark. The text can contain Pango markup.",
+        Create("watermark_text", ["wmt"],
+            $"up to {Watermark.TextLengthMax} characters in {Base64}, without control characters and with only the "
+            + $"Pango markup tags {WatermarkMarkup.Allowed}",
+            "Text to use as the watermark.",
             (ref d, ref a) => ReadBase64Text(ref d.Watermark.Text, ref a)
                 && (d.Watermark.Text is null || WatermarkValues.IsDrawable(d.Watermark.Text)),
-            $"The font is sans-serif, regular or bold. The supported markup tags are {WatermarkMarkup.Allowed}.",
+            "The font is sans-serif, regular or bold, and only some markup is supported.",
             mayBeEmpty: true),
         Create("watermark_size", ["wms"], "WIDTH:HEIGHT, each an integer from 0 to 65535",
             "Scales the watermark to fit within this size in pixels. Applies only if SCALE is 0. A dimension of 0 is "

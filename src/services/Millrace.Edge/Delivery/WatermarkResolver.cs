@@ -6,6 +6,7 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
@@ -85,7 +86,7 @@ internal sealed partial class WatermarkResolver(
     {
         if (!sources.IsSourceAllowed(source)) return SourceProblems.NotAllowed();
         var (original, problem) = await originals.ResolveAsync(owner, source.Source, cancellationToken);
-        if (problem is not null) return problem;
+        if (problem is not null) return NameWatermark(problem);
         source = source with { Original = original };
         var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster)
         {
@@ -136,8 +137,9 @@ internal sealed partial class WatermarkResolver(
         _ => NameWatermark(((SourceFetchResult.Failed)result).Problem),
     };
 
-    private static Problem NameWatermark(Problem problem) =>
-        problem with { Detail = "The watermark could not be loaded. " + problem.Detail };
+    private static Problem NameWatermark(Problem problem) => problem.Kind.Code == ProblemKinds.SourceNotFound.Code
+        ? SourceProblems.WatermarkNotFound("watermark")
+        : problem with { Detail = "The watermark could not be loaded. " + problem.Detail };
 
     private sealed record Fetch(CacheLease Lease, Lazy<Task<Result<CachedWatermark, Problem>>> Outcome);
 }

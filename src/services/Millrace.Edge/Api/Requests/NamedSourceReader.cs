@@ -106,7 +106,7 @@ internal sealed class NamedSourceReader(
     {
         var location = new NamedSourceLocation.Original(OriginalPath.FromSource(source));
         await using var found = (await OpenAsync(caller, location, cancellationToken)).File;
-        if (found is null) return Problem.Create(ProblemKinds.SourceNotFound) with { Parameter = WatermarkField };
+        if (found is null) return SourceProblems.WatermarkNotFound(WatermarkField);
         if (found.Head.Length > admitted.Limits.BytesMax) return HashedBuffer.TooManyBytes(admitted.Limits.BytesMax);
         if (admitted.Reserve(image.Source.Length + found.Head.Length) is { } full) return full;
         var bytes = new byte[found.Head.Length];

@@ -20,6 +20,12 @@ internal static class SourceProblems
         Advice = "Check that the source server is responding, then retry.",
     };
 
+    private static readonly ProblemKind MissingWatermarkKind = ProblemKinds.SourceNotFound with
+    {
+        Title = "The watermark image was not found",
+        Advice = "Check the watermark's URL and its permissions.",
+    };
+
     /// <summary>The source violates a rule for outbound requests.</summary>
     public static Problem Rejected(string reason) => Problem.Create(RejectedKind, reason) with { Parameter = "source" };
 
@@ -42,6 +48,10 @@ internal static class SourceProblems
     /// <summary>The origin reports that the source does not exist or may not be read.</summary>
     public static Problem NotFound(string reason) => new(ProblemKinds.SourceNotFound,
         $"The source image was not found. {reason} Check the source URL and its permissions.");
+
+    /// <summary>The watermark that <paramref name="parameter"/> names does not exist.</summary>
+    public static Problem WatermarkNotFound(string parameter) =>
+        Problem.Create(MissingWatermarkKind) with { Parameter = parameter };
 
     /// <summary>The origin or store failed.</summary>
     public static Problem Failed(string reason) => Problem.Create(ProblemKinds.SourceFailed, reason);
