@@ -23,8 +23,11 @@ internal sealed class ImageResponder(
         var response = new Response(context, usage, request, shared);
         return shared.Result switch
         {
-            ImageResult.Ready ready when conditions.Match(ready.Representation) =>
-                Task.FromResult(SendNotModified(response, ready.Representation, ready.Status,
+            ImageResult.Ready ready when conditions.Fail(ready.Representation) =>
+                Task.FromResult<Problem?>(MeterUnsent(response, ready) ?? Problem.Create(Preconditions.Failed)),
+            ImageResult.Ready ready when conditions.IsClientCurrent(ready.Representation) =>
+                Task.FromResult(MeterUnsent(response, ready) ?? SendNotModified(
+                    response, ready.Representation, ready.Status,
                     conditions.FindTag(ready.Representation) ?? ready.Representation.ETag)),
             ImageResult.Ready ready => SendAsync(response, ready),
             // Without a conversion, the complete ETag is known only if the client has sent it.
@@ -83,19 +86,26 @@ internal sealed class ImageResponder(
     // Only a response that caused a conversion is billed as one. All others are recorded as cache hits.
     private Problem? Meter(Response response, ImageResult.Ready ready, int status, int bytesOut)
     {
+        if (ready.Charge?.TryClaim() == true) return MeterConversion(response, ready, bytesOut);
         var (usage, source, format) = (response.Usage, ready.Representation.Source, ready.Body.Format);
-        if (ready.Charge is { } charge && charge.TryClaim())
-        {
-            response.DescribeUsage(source, ready.Representation.SourceBytes);
-            usage.Timing = charge.Timing;
-            if (metering.RecordConversion(usage, format!.Value, bytesOut) is { } unrecorded) return unrecorded;
-            metrics.Converted(source!.Format, format.Value, charge.Timing.Queued, charge.Timing.Converted, bytesOut);
-            return null;
-        }
         usage.Call = usage.Call with { Header = source, BytesIn = ready.Representation.SourceBytes };
         if (metering.RecordCacheHit(usage, status, format, bytesOut) is { } problem) return problem;
         if (ready is { Status: CacheStatus.Bypass, Charge: null }) metrics.PassedThrough(bytesOut);
         else metrics.CacheHit(bytesOut);
+        return null;
+    }
+
+    // The result is cached, so a conditional request would otherwise be a way to convert images for free.
+    private Problem? MeterUnsent(Response response, ImageResult.Ready ready) =>
+        ready.Charge?.TryClaim() == true ? MeterConversion(response, ready, bytesOut: 0) : null;
+
+    private Problem? MeterConversion(Response response, ImageResult.Ready ready, int bytesOut)
+    {
+        var (source, format, timing) = (ready.Representation.Source!, ready.Body.Format!.Value, ready.Charge!.Timing);
+        response.DescribeUsage(source, ready.Representation.SourceBytes);
+        response.Usage.Timing = timing;
+        if (metering.RecordConversion(response.Usage, format, bytesOut) is { } unrecorded) return unrecorded;
+        metrics.Converted(source.Format, format, timing.Queued, timing.Converted, bytesOut);
         return null;
     }
 

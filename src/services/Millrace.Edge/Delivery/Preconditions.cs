@@ -1,22 +1,27 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Delivery;
 
 /// <summary>The validators of a conditional request (RFC 9110, section 13).</summary>
-internal readonly record struct Preconditions(StringValues IfNoneMatch, DateTimeOffset? IfModifiedSince)
+internal readonly record struct Preconditions(
+    StringValues IfMatch, DateTimeOffset? IfUnmodifiedSince, StringValues IfNoneMatch, DateTimeOffset? IfModifiedSince)
 {
-    public bool IsEmpty => IfNoneMatch.Count == 0 && IfModifiedSince is null;
+    public static ProblemKind Failed { get; } = OriginalProblems.PreconditionFailed with
+    {
+        Title = "The image does not meet the request's conditions",
+        Advice = "Repeat the request without If-Match and If-Unmodified-Since to get the current image.",
+    };
 
-    public static Preconditions From(IHeaderDictionary headers, ImageRequest request) => new(
-        headers.IfNoneMatch,
-        headers.IfModifiedSince.Count > 0 && HasModificationTime(request) && DateTimeOffset.TryParseExact(
-            headers.IfModifiedSince.ToString(), "R", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
-            out var since)
-            ? since
-            : null);
+    public bool IsEmpty => this == default;
+
+    public static Preconditions From(IHeaderDictionary headers, ImageRequest request) => HasModificationTime(request)
+        ? new(headers.IfMatch, ParseDate(headers.IfUnmodifiedSince), headers.IfNoneMatch,
+            ParseDate(headers.IfModifiedSince))
+        : new(headers.IfMatch, null, headers.IfNoneMatch, null);
 
     /// <summary>
     /// Returns whether the source's modification time also describes the result. That is not the case if the result
@@ -30,8 +35,34 @@ internal readonly record struct Preconditions(StringValues IfNoneMatch, DateTime
     public string? FindTag(Representation representation) =>
         ResultETag.FindEquivalent(IfNoneMatch, representation.ETag);
 
-    /// <summary>Returns whether the client already has the representation.</summary>
-    public bool Match(Representation representation) => IfNoneMatch.Count > 0
-        ? FindTag(representation) is not null
-        : representation.Version.ModifiedAt?.ToUnixTimeSeconds() <= IfModifiedSince?.ToUnixTimeSeconds();
+    /// <summary>
+    /// Returns whether the response is 304 without a conversion. The end of an ETag is a hash of the converted bytes,
+    /// so the client must have sent the ETag for the response, and must not need a strong comparison.
+    /// </summary>
+    public bool Match(Representation representation) =>
+        IfMatch.Count == 0 && !Fail(representation) && FindTag(representation) is not null;
+
+    /// <summary>Returns whether the response for a converted image is 412.</summary>
+    public bool Fail(Representation representation)
+    {
+        if (IfMatch.Count == 0) return GetModifiedSeconds(representation) > IfUnmodifiedSince?.ToUnixTimeSeconds();
+        if (IfMatch == "*") return false;
+        if (!EntityTagHeaderValue.TryParseList(IfMatch, out var tags)) return true;
+        return !tags.Any(tag => !tag.IsWeak && tag.Tag == representation.ETag);
+    }
+
+    /// <summary>Returns whether the response for a converted image is 304, unless it is 412.</summary>
+    public bool IsClientCurrent(Representation representation)
+    {
+        // An incomplete image has no validators.
+        if (representation.IsPartial) return false;
+        if (IfNoneMatch.Count == 0) return GetModifiedSeconds(representation) <= IfModifiedSince?.ToUnixTimeSeconds();
+        return IfNoneMatch == "*" || FindTag(representation) is not null;
+    }
+
+    private static long? GetModifiedSeconds(Representation representation) =>
+        representation.Version.ModifiedAt?.ToUnixTimeSeconds();
+
+    private static DateTimeOffset? ParseDate(StringValues header) =>
+        header.Count == 1 && HeaderUtilities.TryParseDate(header[0], out var date) ? date : null;
 }

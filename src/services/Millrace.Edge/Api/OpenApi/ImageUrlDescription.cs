@@ -23,7 +23,10 @@ internal sealed class ImageUrlDescription(ImageUrlRules rules) : IOpenApiDocumen
         + "Get a complete URL from POST /v1/account/urls:sign or a client library, and request it unchanged.";
 
     private static readonly ProblemKind[] OwnProblems =
-        [ImageUrlProblems.SignatureInvalid, ImageUrlProblems.SecretInvalid, ImageUrlProblems.HashMismatch];
+    [
+        ImageUrlProblems.SignatureInvalid, ImageUrlProblems.SecretInvalid, ImageUrlProblems.HashMismatch,
+        Preconditions.Failed,
+    ];
 
     public Task TransformAsync(
         OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
