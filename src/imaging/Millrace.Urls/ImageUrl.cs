@@ -124,6 +124,14 @@ public sealed record ImageUrl
     /// <summary>The value of the <c>cachebuster</c> option, or null. Each value has its own cache entry.</summary>
     public string? CacheBuster { get; init; }
 
+    /// <summary>Whether a preset or a default option has set <see cref="CacheBuster"/>.</summary>
+    [JsonIgnore] public bool IsCacheBusterPreset { get; init; }
+
+    /// <summary>Whether the URL itself has a version, so that its owner changes it together with the source.</summary>
+    [JsonIgnore]
+    public bool HasVersion =>
+        SourceStamp is { Length: > 0 } || (CacheBuster is { Length: > 0 } && !IsCacheBusterPreset);
+
     /// <summary>
     /// An unsigned cache buster, or null. A new value revalidates the source, but cannot force a conversion.
     /// </summary>

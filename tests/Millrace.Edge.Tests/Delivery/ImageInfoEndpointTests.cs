@@ -31,7 +31,7 @@ public sealed class ImageInfoEndpointTests
             """{"format":"png","mime_type":"image/png","width":40,"height":30,"orientation":3,"size":200,"""
             + "\"blurhash\":\"abc\"}",
             await answer.TextAsync());
-        Assert.Equal("public, max-age=31536000", answer.Headers.CacheControl!.ToString());
+        Assert.Equal("public, max-age=3600", answer.Headers.CacheControl!.ToString());
         Assert.Equal(304, (int)unchanged.StatusCode);
         Assert.Equal((4, 3), (asked.BlurhashX, asked.BlurhashY));
         Assert.True(server.Edge.Usage.Records[0].IsBillable);

@@ -21,7 +21,7 @@ public sealed class ImageUrlEndpointTests
         Assert.Equal("image/png", answer.Content.Headers.ContentType!.MediaType);
         Assert.Equal(
             "width=20&height=10&fit=cover&centering=imgproxy&format=png&metadata=copyright", await answer.TextAsync());
-        Assert.Equal("public, max-age=31536000", answer.Headers.CacheControl!.ToString());
+        Assert.Equal("public, max-age=3600", answer.Headers.CacheControl!.ToString());
         Assert.Matches("^\"[0-9a-f]{32}\"$", answer.Headers.ETag!.ToString());
         Assert.Equal(MemorySourceStore.ModifiedAt, answer.Content.Headers.LastModified);
         Assert.Equal("inline; filename=\"photo.png\"", Header(answer, "Content-Disposition"));
@@ -72,8 +72,9 @@ public sealed class ImageUrlEndpointTests
         Assert.Equal(first.Headers.ETag, byTag.Headers.ETag);
         Assert.Equal(first.Headers.CacheControl, byTag.Headers.CacheControl);
         Assert.NotEqual(first.Headers.ETag, changed.Headers.ETag);
-        Assert.Equal(3, made);
-        Assert.Equal([200, 304, 304, 200, 200], server.Edge.Usage.Records.Select(record => record.Status));
+        // Without a cache, only a conversion gives the ETag that the response to If-Modified-Since needs.
+        Assert.Equal(4, made);
+        Assert.Equal([200, 304, 200, 200, 200], server.Edge.Usage.Records.Select(record => record.Status));
     }
 
     [Fact]

@@ -21,6 +21,7 @@ internal static class ImgproxyDefaults
         new("ALWAYS_RASTERIZE_SVG", "false"),
         new("MAX_ANIMATION_FRAMES", "1"),
         new("MAX_SRC_RESOLUTION", "50"),
+        new("TTL", "31536000"),
         new("USE_LAST_MODIFIED", "true"),
         new("USER_AGENT", "imgproxy (Millrace/%current_version)"),
     ];

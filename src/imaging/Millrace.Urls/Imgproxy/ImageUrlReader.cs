@@ -95,6 +95,7 @@ public static class ImageUrlReader
             IsRaw = draft.IsRaw,
             BypassesCache = draft.BypassesCache,
             CacheBuster = draft.CacheBuster,
+            IsCacheBusterPreset = draft.IsCacheBusterPreset,
             DependsOnSettings = draft.DependsOnSettings && !rules.AreStable,
             CacheTags = draft.CacheTags ?? ImageUrl.NoTags,
             SkipFormats = draft.SkipFormats ?? ImageUrl.NoFormats,

@@ -77,7 +77,8 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         if (CheckAllowed(option, isPreset) is { } allowed) return ImageUrlError.Create(name, values, allowed);
         if (CheckMount(option!, values, isPreset) is { } unlisted) return unlisted;
         if (ReferenceEquals(option, UrlOptionCatalogue.Preset)) return ReadPresets(values, ref draft);
-        return TryApply(option!, values, ref draft) ? null : ImageUrlError.Create(name, values, option!.Arguments);
+        if (option!.Name == "cachebuster") draft.IsCacheBusterPreset = isPreset;
+        return TryApply(option, values, ref draft) ? null : ImageUrlError.Create(name, values, option.Arguments);
     }
 
     private static bool TryApply(UrlOption option, ReadOnlySpan<char> values, ref UrlDraft draft)

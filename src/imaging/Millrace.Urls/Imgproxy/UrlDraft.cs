@@ -65,6 +65,7 @@ internal struct UrlDraft()
     public bool BypassesCache;
     public bool DependsOnSettings;
     public string? CacheBuster;
+    public bool IsCacheBusterPreset;
     public List<string>? CacheTags;
     public List<string>? Ignored;
     public string? FallbackSource;

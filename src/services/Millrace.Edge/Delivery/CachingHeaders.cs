@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery;
 
@@ -48,9 +47,9 @@ internal static class CachingHeaders
         }
         else
         {
-            var origin = GetDirectives(request, source, options);
-            var (ttl, directive) = GetPolicy(request, origin, options);
-            headers.CacheControl = GetOwnHeader(origin, status, remaining < ttl ? remaining.Value : ttl, directive);
+            var visible = IgnoresOrigin(request, source, options) ? SourceVersion.None : source;
+            var lifetime = ClientLifetime.Choose(request, visible, options, now).Cap(remaining);
+            headers.CacheControl = GetOwnHeader(CacheDirectives.Parse(visible.CacheControl), status, lifetime);
         }
     }
 
@@ -62,30 +61,21 @@ internal static class CachingHeaders
     }
 
     // The operator's setting must not publish the images of tenants.
-    private static CacheDirectives GetDirectives(
-        ImageRequest request, SourceVersion source, ImageServingOptions options)
-    {
-        var origin = CacheDirectives.Parse(source.CacheControl);
-        return !origin.IsStorable && options.IgnorePrivate && request.Owner.Sources.IsServer ? default : origin;
-    }
+    private static bool IgnoresOrigin(ImageRequest request, SourceVersion source, ImageServingOptions options) =>
+        options.IgnorePrivate && request.Owner.Sources.IsServer
+        && !CacheDirectives.Parse(source.CacheControl).IsStorable;
 
-    private static CachePolicy GetPolicy(ImageRequest request, CacheDirectives origin, ImageServingOptions options)
+    private static string GetOwnHeader(CacheDirectives origin, CacheStatus status, ClientLifetime lifetime)
     {
-        var mount = request.Owner.Mount;
-        return mount.Dialect.GetCachePolicy(request.Url, mount.Settings.Ttl, origin.SharedMaxAge ?? origin.MaxAge)
-            ?? new(mount.Settings.Ttl ?? options.Ttl);
-    }
+        if (origin.NoStore) return "private, no-store";
+        if (origin is { Private: true, NoCache: true }) return "private, no-cache";
+        if (origin.Private) return Format("private, max-age", ToSeconds(lifetime.Cap(origin.MaxAge).MaxAge));
+        if (status == CacheStatus.Stale || lifetime.NoCache) return "public, no-cache";
 
-    private static string GetOwnHeader(CacheDirectives origin, CacheStatus status, TimeSpan ttl, string directive) =>
-        origin switch
-        {
-            { NoStore: true } => "private, no-store",
-            { Private: true, NoCache: true } => "private, no-cache",
-            { Private: true } =>
-                Format("private, max-age", ToSeconds(origin.MaxAge < ttl ? origin.MaxAge.Value : ttl)),
-            _ when status == CacheStatus.Stale => "public, no-cache",
-            _ => Format("public, max-age", ToSeconds(ttl)) + (directive.Length > 0 ? ", " + directive : ""),
-        };
+        var header = Format("public, max-age", ToSeconds(lifetime.MaxAge));
+        if (lifetime.SharedMaxAge is { } shared) header += Format(", s-maxage", ToSeconds(shared));
+        return lifetime.Directive.Length > 0 ? $"{header}, {lifetime.Directive}" : header;
+    }
 
     // Expires is converted to max-age, because the origin's clock may differ from the edge's.
     private static string? GetOriginHeader(SourceVersion source)

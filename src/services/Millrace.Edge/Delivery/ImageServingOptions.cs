@@ -73,14 +73,15 @@ public sealed record ImageServingOptions : IValidatableObject
 
     /// <summary>
     /// Time for which browsers and CDNs can cache an image (<c>Cache-Control: max-age</c>). Range: 0 to 10 years.
-    /// Default: 1 year.
+    /// Default: 1 year for a URL with a version, such as <c>cb:2</c>. Other URLs get the lifetime that the source's
+    /// origin states, or else 1 hour.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "3650.00:00:00")]
-    public TimeSpan Ttl { get; init; } = TimeSpan.FromDays(365);
+    public TimeSpan? Ttl { get; init; }
 
     /// <summary>
-    /// Whether to forward the source's <c>Cache-Control</c> header, if present, instead of using <c>Ttl</c>. Default:
-    /// false.
+    /// Whether to forward the source's <c>Cache-Control</c> header unchanged, if present, even if <c>Ttl</c> is set or
+    /// the URL has a version. Default: false.
     /// </summary>
     public bool PassCacheControl { get; init; }
 
