@@ -55,7 +55,7 @@ conform() {
   return "$status"
 }
 
-# released [SUITE…] [-v]: checks this build against the fixtures of earlier releases (see tests/Released/run.py).
+# released [SUITE…] [-v]: checks this build against stored data and the manual (see tests/Released/run.py).
 released() {
   need_dotnet
   want_sandbox; want_python; want_clock; want_fonts; want ffmpeg ffmpeg; face_model

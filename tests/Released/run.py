@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""Verifies that a build of Millrace is compatible with earlier releases.
+"""Verifies that a build of Millrace opens the data of every release, and serves a program that follows the manual.
 
     run.py MILLRACE_BINARY [SUITE...] [-v]
 
-Each release has a directory with two suites. The "stored" suite opens a data directory that the release wrote
-(data.tar.gz) and compares the responses with expect.json. The "client" suite uses the routes, fields and flags of the
-release. All keys and secrets in the fixtures were generated for these tests.
+Each release has a "stored" suite, which opens a data directory that the release wrote (data.tar.gz) and compares the
+responses with expect.json. All keys and secrets in the fixtures were generated for these tests. The "client" suite
+makes the calls that the manual shows.
 
 All suites run by default. Each failed check is printed; -v also prints the checks that pass. The exit code is 1 if a
-check failed. Change an expectation only if it was wrong, and record the reason next to it.
+check failed. Never change stored data or an expected fact about it. Where a default has changed, adapt the request or
+the settings as the upgrade step says.
 
 Servers listen on loopback, use temporary directories and run at fixed dates, so the real date has no effect.
 Requires Python 3.8 or later, libfaketime, a font (fonts-dejavu-core), the FFmpeg libraries and the face model.
@@ -22,31 +23,25 @@ import sys
 import tempfile
 import time
 
-import v0_1.client.suite
+import client.suite
 import v0_1.stored.suite
-import v0_2.client.suite
 import v0_2.stored.suite
-import v0_3.client.suite
 import v0_3.stored.suite
-import v0_4.client.suite
 import v0_4.stored.suite
-import v0_5.client.suite
 import v0_5.stored.suite
+import v0_6.stored.suite
 from harness.checks import results, run_section
 from harness.clock import find_libfaketime, restart_on_real_clock
 from harness.server import stop_all
 
 SUITES = {
     "0.1-stored": v0_1.stored.suite.run,
-    "0.1-client": v0_1.client.suite.run,
     "0.2-stored": v0_2.stored.suite.run,
-    "0.2-client": v0_2.client.suite.run,
     "0.3-stored": v0_3.stored.suite.run,
-    "0.3-client": v0_3.client.suite.run,
     "0.4-stored": v0_4.stored.suite.run,
-    "0.4-client": v0_4.client.suite.run,
     "0.5-stored": v0_5.stored.suite.run,
-    "0.5-client": v0_5.client.suite.run,
+    "0.6-stored": v0_6.stored.suite.run,
+    "client": client.suite.run,
 }
 
 

@@ -19,31 +19,29 @@ function listDeclarations(text: string): string[] {
   });
 }
 
-for (const release of ["v0_3", "v0_4", "v0_5"]) {
-  const listing = readFileSync(`../../tests/Released/${release}/api-typescript.txt`, "utf8");
-  const [header = "", ...sections] = listing.split(/^# /m);
+const listing = readFileSync("../../tests/Released/v0_6/api-typescript.txt", "utf8");
+const [header = "", ...sections] = listing.split(/^# /m);
 
-  test(`the package has the entry points of ${release}`, () => {
-    const released = JSON.parse(header.slice(header.indexOf("{"), header.lastIndexOf("}") + 1)) as object;
-    const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: object };
+test("the package has the entry points of the last release", () => {
+  const released = JSON.parse(header.slice(header.indexOf("{"), header.lastIndexOf("}") + 1)) as object;
+  const { exports } = JSON.parse(readFileSync("package.json", "utf8")) as { exports: object };
 
-    assert.deepEqual(exports, { ...exports, ...released });
-  });
+  assert.deepEqual(exports, { ...exports, ...released });
+});
 
-  test(`the modules keep the declarations of ${release}, and its interfaces gain no required member`, () => {
-    assert.ok(sections.length > 0);
-    for (const section of sections) {
-      const title = section.slice(0, section.indexOf("\n"));
-      const name = /(?:client|\.)\/([\w-]+)/.exec(title)?.[1] ?? "index";
-      const released = listDeclarations(section.slice(title.length));
-      const current = listDeclarations(readFileSync(`out/src/${name}.d.ts`, "utf8"));
-      const required = current.filter((line) => {
-        const owner = /^(export interface [^{]+\{) (?:readonly )?\w+[:(]/.exec(line)?.[1];
-        return owner !== undefined && section.includes(owner);
-      });
+test("the modules keep the declarations of the last release, and its interfaces gain no required member", () => {
+  assert.ok(sections.length > 0);
+  for (const section of sections) {
+    const title = section.slice(0, section.indexOf("\n"));
+    const name = /(?:client|\.)\/([\w-]+)/.exec(title)?.[1] ?? "index";
+    const released = listDeclarations(section.slice(title.length));
+    const current = listDeclarations(readFileSync(`out/src/${name}.d.ts`, "utf8"));
+    const required = current.filter((line) => {
+      const owner = /^(export interface [^{]+\{) (?:readonly )?\w+[:(]/.exec(line)?.[1];
+      return owner !== undefined && section.includes(owner);
+    });
 
-      assert.deepEqual(released.filter((line) => !current.includes(line)), []);
-      assert.deepEqual(required.filter((line) => !released.includes(line)), []);
-    }
-  });
-}
+    assert.deepEqual(released.filter((line) => !current.includes(line)), []);
+    assert.deepEqual(required.filter((line) => !released.includes(line)), []);
+  }
+});

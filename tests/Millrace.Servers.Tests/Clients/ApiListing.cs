@@ -14,6 +14,7 @@ internal static class ApiListing
         [typeof(byte)] = "byte",
         [typeof(int)] = "int",
         [typeof(long)] = "long",
+        [typeof(double)] = "double",
         [typeof(string)] = "string",
     };
 

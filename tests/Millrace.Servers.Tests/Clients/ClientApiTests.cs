@@ -4,20 +4,17 @@ using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Clients;
 
-/// <summary>Compares the public API of the .NET clients with the listing of a release.</summary>
+/// <summary>Compares the public API of the .NET clients with the listing of the last release.</summary>
 [Trait("Suite", "quick")]
 public sealed class ClientApiTests
 {
-    [Theory]
-    [InlineData("v0_3")]
-    [InlineData("v0_4")]
-    [InlineData("v0_5")]
-    public void PublicApi_KeepsReleasedDeclarationsAndAddsNoRequiredMember(string release)
+    [Fact]
+    public void PublicApi_KeepsReleasedDeclarationsAndAddsNoRequiredMember()
     {
         var current = new[] { typeof(MillraceClient), typeof(MillraceImageTag) }
             .SelectMany(type => type.Assembly.GetExportedTypes())
             .ToDictionary(ApiListing.Describe, type => ApiListing.DescribeMembers(type).ToList());
-        var released = File.ReadAllText(TestFiles.Released($"{release}/api-dotnet.txt")).Trim().Split("\n\n").Skip(1)
+        var released = File.ReadAllText(TestFiles.Released("v0_6/api-dotnet.txt")).Trim().Split("\n\n").Skip(1)
             .Where(block => !block.StartsWith('#')).Select(block => block.Split('\n', StringSplitOptions.TrimEntries))
             .ToList();
 

@@ -1,6 +1,7 @@
 """Assertions that record a failure and continue, so that one run reports every difference."""
 from __future__ import annotations
 
+import subprocess
 import threading
 import traceback
 from typing import Any, Callable, Sequence
@@ -70,6 +71,11 @@ def check_match(label: str, actual: object, expected: object) -> bool:
 def check_soon(label: str, read: Callable[[], object], expected: object) -> None:
     """Checks that read() returns a value that check_match accepts within 30 seconds."""
     check_match(label, retry(read, lambda actual: not find_mismatch(expected, actual), 30), expected)
+
+
+def check_succeeds(label: str, result: subprocess.CompletedProcess[str]) -> bool:
+    """Checks that a command has exited with 0."""
+    return check(label, result.returncode == 0, f"exit code {result.returncode}: {result.stderr}{result.stdout}")
 
 
 def run_section(section: Callable[..., None], *arguments: object) -> None:

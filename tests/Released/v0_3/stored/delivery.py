@@ -4,9 +4,9 @@ from __future__ import annotations
 import urllib.parse
 from typing import Any
 
+from harness.api import AdminServer
 from harness.checks import check_match
 from harness.polling import wait_for
-from v0_3.api import AdminServer
 from v0_3.stored.records import compare
 
 

@@ -6,12 +6,12 @@ import time
 import urllib.parse
 from typing import Any, List, Optional, Tuple
 
+from harness.api import AdminServer, original_url, sha256
 from harness.checks import check_match
 from harness.images import striped_png
 from harness.polling import wait_for
 from harness.program import Program
 from harness.web import Headers
-from v0_3.api import AdminServer, original_url, sha256
 from v0_3.stored.records import compare
 
 

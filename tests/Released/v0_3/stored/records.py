@@ -4,11 +4,11 @@ from __future__ import annotations
 import os
 from typing import Any
 
+from harness.api import AdminServer, sha256
 from harness.checks import check_match
 from harness.program import Program
 from harness.server import Service, free_url
 from harness.web import Response
-from v0_3.api import AdminServer, sha256
 
 
 def compare(label: str, response: Response, expected: Any) -> None:

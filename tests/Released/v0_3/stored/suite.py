@@ -10,11 +10,11 @@ import os
 import threading
 from typing import Any
 
+from harness.api import AdminServer
 from harness.checks import check_match, run_section, run_sections
 from harness.clock import Clock
 from harness.files import extract_data, read_text
 from harness.program import Program
-from v0_3.api import AdminServer
 from v0_3.stored.billing import check_bills
 from v0_3.stored.delivery import check_purges, check_urls
 from v0_3.stored.originals import check_cleanup, check_originals, check_resumed, check_upload_urls, check_writes

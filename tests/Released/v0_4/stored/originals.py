@@ -4,9 +4,9 @@ from __future__ import annotations
 import base64
 from typing import Any
 
+from harness.api import AdminServer, original_url
 from harness.checks import check_match
 from harness.images import striped_png
-from v0_3.api import AdminServer, original_url
 from v0_3.stored.originals import check_library
 from v0_3.stored.records import compare
 

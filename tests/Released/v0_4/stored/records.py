@@ -5,11 +5,11 @@ import time
 import urllib.parse
 from typing import Any, Tuple
 
+from harness.api import AdminServer
 from harness.checks import check_match, check_soon
 from harness.images import striped_png
 from harness.polling import retry, wait_for
 from harness.web import request
-from v0_3.api import AdminServer
 from v0_3.stored.records import compare
 
 

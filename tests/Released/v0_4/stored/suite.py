@@ -12,11 +12,11 @@ import os
 import shutil
 from typing import Any
 
+from harness.api import AdminServer, original_url
 from harness.checks import check_match, run_section, run_sections
 from harness.clock import Clock
 from harness.files import extract_data, read_text
 from harness.program import Program
-from v0_3.api import AdminServer, original_url
 from v0_3.stored.billing import check_bills
 from v0_3.stored.records import check_records
 from v0_4 import RELEASE_DIRECTORY

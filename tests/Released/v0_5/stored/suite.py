@@ -17,18 +17,18 @@ import os
 import shutil
 from typing import Any
 
-from harness.checks import check_match, run_sections
+from harness.api import AdminServer, sha256
+from harness.checks import check_match, check_succeeds, run_sections
 from harness.clock import Clock
 from harness.files import extract_data, read_text, write_file
 from harness.polling import wait_for
 from harness.program import Program
+from harness.refusal import check_refused
 from harness.server import NO_DRAIN_DELAY, free_url
 from harness.web import parse_json
-from v0_3.api import AdminServer, sha256
 from v0_3.stored.records import compare
 from v0_4.stored.originals import check_originals
 from v0_5 import RELEASE_DIRECTORY
-from v0_5.refusal import check_refused
 from v0_5.stored.trash import check_expiry, check_peak, check_periods, check_trash
 
 
@@ -40,11 +40,6 @@ def run(binary: str, directory: str) -> None:
     # These checks copy the data directory, so they run before the build under test has changed it.
     run_sections((check_identity, check_forked_backup), program, root, fixture)
     run_sections((check_bill, check_server, check_restore, check_updated_backup), program, root, fixture)
-
-
-def check_succeeds(label: str, program: Program, *arguments: str) -> bool:
-    result = program.run(*arguments)
-    return check_match(label, (result.returncode, result.stderr if result.returncode else ""), (0, ""))
 
 
 def check_identity(program: Program, root: str, _: Any) -> None:
@@ -74,7 +69,7 @@ def check_bill(program: Program, root: str, fixture: Any) -> None:
     """The build under test seals December, so it reads every row group of the release's segments."""
     data, output = os.path.join(root, "data"), os.path.join(root, "invoices")
     for arguments in (("seal",), ("--period", "2026-12", "--out", output), ("reconcile", "--period", "2026-12")):
-        check_succeeds(f"bill {arguments[0]}", program, "bill", *arguments, "--data", data)
+        check_succeeds(f"bill {arguments[0]}", program.run("bill", *arguments, "--data", data))
     for number, expected in fixture["invoices"].items():
         invoice = parse_json(read_text(output, number + ".json"))
         check_match(f"invoice {number}", invoice.get("value", invoice), expected)
@@ -111,7 +106,7 @@ def check_restore(program: Program, root: str, fixture: Any) -> None:
     """The release's interrupted restore is recognized and finished, with the trash of that time."""
     target = os.path.join(root, "interrupted")
     check_refused("a server does not start before the restore has finished", program, target, "restore")
-    if not check_succeeds("restore", program, "restore", os.path.join(root, "backup"), "--data", target):
+    if not check_succeeds("restore", program.run("restore", os.path.join(root, "backup"), "--data", target)):
         return
     server = AdminServer(program, target, "--images", os.path.join(root, "sources"))
     run_sections((check_originals, check_periods, check_trash), server, {**fixture, **fixture["backup"]})
@@ -121,4 +116,4 @@ def check_restore(program: Program, root: str, fixture: Any) -> None:
 def check_updated_backup(program: Program, root: str, _: Any) -> None:
     """A scheduled backup keeps working after an upgrade, without --force."""
     backup, data = os.path.join(root, "backup"), os.path.join(root, "data")
-    check_succeeds("update the backup", program, "backup", backup, "--data", data)
+    check_succeeds("update the backup", program.run("backup", backup, "--data", data))

@@ -4,9 +4,9 @@ from __future__ import annotations
 import urllib.parse
 from typing import Any, List
 
+from harness.api import AdminServer, original_url, sha256
 from harness.checks import check_match, check_soon
 from harness.images import striped_png
-from v0_3.api import AdminServer, original_url, sha256
 
 
 def list_entries(server: AdminServer, key: str) -> List[Any]:

@@ -1,0 +1,1 @@
+"""The HTTP APIs for conversions, jobs, accounts and operators."""
