@@ -30,7 +30,7 @@ simulate() {
 drills() {
   need_dotnet
   case "${1:-}" in
-    kernel-kill | poison | stop | docs | upgrade | upgrade-0.[2-5]) ;;
+    kernel-kill | poison | stop | docs | upgrade) ;;
     *) region_drills "$@" ;;
   esac
   local name
@@ -41,11 +41,7 @@ drills() {
       poison) drill_tests '*FaultTests' ;;
       stop) drill_tests '*EndTests' ;;
       docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
-      upgrade) drills upgrade-0.{2,3,4,5} ;;
-      upgrade-0.2) upgrade_drill 0.2 c95931dc docs/region.md ;;
-      upgrade-0.3) upgrade_drill 0.3 d34eade1 docs/operate/regions.md ;;
-      upgrade-0.4) upgrade_drill 0.4 c3ffbf79 docs/operate/regions.md ;;
-      upgrade-0.5) upgrade_drill 0.5 0c2ef4ef docs/operate/regions.md ;;
+      upgrade) upgrade_drill 0.6 e5f3592b ;;
       *) die "'$name' is a region drill and cannot be combined with single-service drills" ;;
     esac
   done
@@ -81,7 +77,7 @@ prepare_machines() {
   build_packaged
 }
 
-# upgrade_drill RELEASE COMMIT PAGE: sets up a region with a release and its own manual, and upgrades it.
+# upgrade_drill RELEASE COMMIT: sets up a region with a release and its own manual, and upgrades it.
 upgrade_drill() {
   local source=artifacts/releases/$1
   prepare_machines
@@ -90,7 +86,7 @@ upgrade_drill() {
     say "building release $1"
     mkdir -p "$source" && git archive "$2" | tar -x -C "$source" && "$source/dev" publish program
   fi
-  drills/machines/run --from "$source" "$source/$3" docs/operate/upgrade.md
+  drills/machines/run --from "$source" "$source/docs/operate/regions.md" docs/operate/upgrade.md
 }
 
 # Debian has no SeaweedFS, Kubernetes API server or Compose 2, so these engines come from conda-forge. The versions of
