@@ -19,7 +19,8 @@ internal static class VipsFailures
     ];
 
     // Phrases in libheif errors that indicate missing or corrupt pixel data.
-    private static readonly string[] HeifDamagePhrases = ["Decoder plugin", "end of file", "size"];
+    private static readonly string[] HeifDamagePhrases =
+        ["Decoder plugin", "Corrupt frame", "Failed to decode", "end of file", "size"];
 
     private static ConversionOutcome Damaged { get; } = ConversionOutcome.From(
         ConversionFailure.Damaged, "The image is damaged: its pixel data is truncated or cannot be decoded.");

@@ -65,7 +65,8 @@ internal sealed unsafe class JxlDecoder : IDisposable
                 case NeedMoreInput:
                     throw ImageDecodeException.Damaged("JPEG XL");
                 default:
-                    throw CreateLibraryError();
+                    // libjxl requests the buffer when it has understood all headers, so a later error is corrupt data.
+                    throw _pixels is null ? CreateLibraryError() : ImageDecodeException.Damaged("JPEG XL");
             }
         }
     }
