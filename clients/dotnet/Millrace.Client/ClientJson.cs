@@ -46,7 +46,8 @@ internal sealed record WebhookDto(string Type, DateTimeOffset Timestamp, JsonEle
 internal sealed record OriginalPageDto(
     IReadOnlyList<Original> Originals, string? Next = null, IReadOnlyList<string>? Folders = null);
 
-internal sealed record CopyDto(string Source, string Path, bool Overwrite, bool? RemoveLocation);
+internal sealed record CopyDto(
+    string Source, string Path, bool Overwrite, bool? RemoveLocation, bool? AllowUndecodable);
 
 internal sealed record SetFocalPointDto(
     string Path, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] FocalPoint? FocalPoint);

@@ -10,4 +10,7 @@ public sealed record CopyOptions
 
     /// <summary>Whether the server removes the location from the file's metadata before it stores the file.</summary>
     public bool RemoveLocation { get; init; }
+
+    /// <summary>Whether a file that the server cannot decode may replace an original.</summary>
+    public bool AllowUndecodable { get; init; }
 }

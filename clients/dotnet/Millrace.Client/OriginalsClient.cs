@@ -21,7 +21,10 @@ public sealed partial class OriginalsClient
     public async Task<Original> UploadAsync(
         string path, Stream image, UploadConditions? conditions = null, CancellationToken cancellationToken = default)
     {
-        var url = GetUrl(path) + (conditions?.RemoveLocation == true ? "?removeLocation=true" : "");
+        List<string> flags = [];
+        if (conditions?.RemoveLocation == true) flags.Add("removeLocation=true");
+        if (conditions?.AllowUndecodable == true) flags.Add("allowUndecodable=true");
+        var url = GetUrl(path) + (flags.Count == 0 ? "" : "?" + string.Join('&', flags));
         return await PutAsync(_transport, url, image, conditions, cancellationToken).ConfigureAwait(false);
     }
 
@@ -146,7 +149,9 @@ public sealed partial class OriginalsClient
     private Task<Original> PostAsync(
         string action, string source, string path, CopyOptions? options, CancellationToken cancellationToken)
     {
-        var body = new CopyDto(source, path, options?.Overwrite == true, options?.RemoveLocation == true ? true : null);
+        var body = new CopyDto(
+            source, path, options?.Overwrite == true, options?.RemoveLocation == true ? true : null,
+            options?.AllowUndecodable == true ? true : null);
         var key = RandomNumberGenerator.GetHexString(32);
         return _transport.GetJsonAsync(() =>
         {

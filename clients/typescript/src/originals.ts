@@ -45,6 +45,8 @@ export interface UploadOptions extends RequestOptions {
   ifNoneMatch?: string | undefined;
   /** Whether the server removes the location from the file's metadata before it stores the file. */
   removeLocation?: boolean | undefined;
+  /** Whether a file that the server cannot decode may replace an original. */
+  allowUndecodable?: boolean | undefined;
 }
 
 export interface UploadUrlOptions extends RequestOptions {
@@ -82,6 +84,8 @@ export interface MoveOptions extends RequestOptions {
 export interface CopyOptions extends MoveOptions {
   /** Whether the server removes the location from the file's metadata before it stores the file. */
   removeLocation?: boolean | undefined;
+  /** Whether a file that the server cannot decode may replace an original. */
+  allowUndecodable?: boolean | undefined;
 }
 
 /** An original or a folder in the listing of a folder. */
@@ -115,7 +119,9 @@ export class Originals {
     if (options.ifMatch !== undefined) headers["If-Match"] = options.ifMatch;
     if (options.ifNoneMatch !== undefined) headers["If-None-Match"] = options.ifNoneMatch;
     const request = { method: "PUT", headers, body: image, signal: options.signal };
-    const url = getUrl(path) + (options.removeLocation ? "?removeLocation=true" : "");
+    const flags = (["removeLocation", "allowUndecodable"] as const).filter((name) => options[name]);
+    const query = flags.map((name) => `${name}=true`).join("&");
+    const url = getUrl(path) + (query === "" ? "" : `?${query}`);
     return readJson<Original>(await this.#transport.send(url, request, true), "source");
   }
 

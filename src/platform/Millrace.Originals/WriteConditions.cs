@@ -28,6 +28,9 @@ public sealed record WriteConditions
     /// <summary>The limit on the tenant's garbage, which is checked before the write, or null for no limit.</summary>
     public GarbageLimit? Garbage { get; init; }
 
+    /// <summary>Whether an upload may replace different bytes.</summary>
+    public bool MayReplace { get; init; } = true;
+
     /// <summary>Whether a replaced or deleted original goes to the trash.</summary>
     public bool UsesTrash { get; init; }
 
@@ -65,6 +68,7 @@ public sealed record WriteConditions
     {
         if (!AreMet(current)) return WriteStatus.PreconditionFailed;
         if (proposed is null) return current is null ? WriteStatus.NotFound : WriteStatus.Written;
+        if (!MayReplace && current is not null && current.Sha256 != proposed.Sha256) return WriteStatus.MayNotReplace;
         var addedBytes = proposed.Bytes - (current?.Bytes ?? 0);
         return Fits(addedBytes, storedBytes) ? WriteStatus.Written : WriteStatus.LimitExceeded;
     }
@@ -94,6 +98,9 @@ public enum WriteStatus
 
     /// <summary>The file to restore is missing or does not match its hash.</summary>
     Damaged,
+
+    /// <summary>The path has another file, and <see cref="WriteConditions.MayReplace"/> is false.</summary>
+    MayNotReplace,
 }
 
 /// <summary>The result of an upload or a deletion.</summary>

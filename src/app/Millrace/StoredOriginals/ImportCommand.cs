@@ -43,7 +43,7 @@ internal sealed class ImportCommand(
         new("import", "Uploads the new and changed images of a directory tree.")
         {
             SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, DryRun,
-            Repair, RemoveLocation, ExactNames, Concurrency,
+            Repair, RemoveLocation, OriginalsCommand.AllowUndecodable, ExactNames, Concurrency,
         },
         StartAsync);
 
@@ -118,7 +118,7 @@ internal sealed class ImportCommand(
 
         // The server enforces its own size limit.
         var bytes = await ImageFile.ReadAsync(file, Array.MaxLength, cancel);
-        var options = new UploadConditions { RemoveLocation = call.Parsed.GetValue(RemoveLocation) };
+        var options = OriginalsCommand.GetUploadConditions(call);
         if (options.RemoveLocation) LocationEraser.Erase(bytes);
         var hash = SyncRun.Hash(bytes);
         if (hash == known?.Sha256 && !call.Parsed.GetValue(Repair)) return null;

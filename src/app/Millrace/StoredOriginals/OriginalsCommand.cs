@@ -36,13 +36,18 @@ internal static class OriginalsCommand
         Description = "List the folders and originals directly in this folder. Use / for the root.",
     };
 
+    public static Option<bool> AllowUndecodable { get; } = new("--allow-undecodable")
+    {
+        Description = "Replace an original even if the server cannot decode the new file, and thus cannot check it.",
+    };
+
     public static Command Create() => new("originals", "Manages the source images that tenants store in Millrace.")
     {
         Complete(new("list", "Lists stored originals in path order.") { Prefix, Folder, Limit, Json }, ListAsync),
         Complete(
             new("upload", "Stores an image, or replaces an original.")
             {
-                Input, NewPath, RemoveLocation, ExactNames, Json,
+                Input, NewPath, RemoveLocation, AllowUndecodable, ExactNames, Json,
             },
             UploadAsync),
         Complete(new("download", "Writes a stored original to a file.") { StoredPath, Output }, DownloadAsync),
@@ -60,6 +65,12 @@ internal static class OriginalsCommand
 
     public static JsonNode ToJson(Original original) =>
         JsonSerializer.SerializeToNode(original, JsonSerializerOptions.Web)!;
+
+    public static UploadConditions GetUploadConditions(OriginalsConnection call) => new()
+    {
+        RemoveLocation = call.Parsed.GetValue(RemoveLocation),
+        AllowUndecodable = call.Parsed.GetValue(AllowUndecodable),
+    };
 
     private static async Task<int> ListAsync(OriginalsConnection call)
     {
@@ -99,9 +110,14 @@ internal static class OriginalsCommand
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url))
             throw new UsageException($"'{text}' is neither a file nor a valid URL.");
         path = Check(path ?? Uri.UnescapeDataString(url.Segments[^1]));
+        var options = new CopyOptions
+        {
+            Overwrite = true,
+            RemoveLocation = call.Parsed.GetValue(RemoveLocation),
+            AllowUndecodable = call.Parsed.GetValue(AllowUndecodable),
+        };
         return await call.Originals.UploadFromUrlAsync(
-            await call.Names.ResolveAsync(path) ?? path, url,
-            new() { Overwrite = true, RemoveLocation = call.Parsed.GetValue(RemoveLocation) }, call.Cancel);
+            await call.Names.ResolveAsync(path) ?? path, url, options, call.Cancel);
     }
 
     private static async Task<Original> SendAsync(OriginalsConnection call, string file, string? path)
@@ -133,8 +149,7 @@ internal static class OriginalsCommand
         {
             using var image = new MemoryStream(bytes);
             return await call.Originals.UploadAsync(
-                target, image, new() { IfMatch = ifMatch, RemoveLocation = call.Parsed.GetValue(RemoveLocation) },
-                call.Cancel);
+                target, image, GetUploadConditions(call) with { IfMatch = ifMatch }, call.Cancel);
         }
     }
 

@@ -23,6 +23,9 @@ public sealed record ConversionOrder
     /// <summary>The time remaining until the caller's deadline.</summary>
     public required TimeSpan Remaining { get; init; }
 
+    /// <summary>Whether the conversion yields to interactive requests, however short it is.</summary>
+    public bool IsBackground { get; init; }
+
     /// <summary>The caller's <c>traceparent</c> header, or null if none was sent.</summary>
     public string? Trace { get; init; }
 

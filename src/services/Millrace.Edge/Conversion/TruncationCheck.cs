@@ -7,12 +7,11 @@ using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Conversion;
 
-/// <summary>Detects truncated or corrupt images before they are stored, by converting them to a thumbnail.</summary>
+/// <summary>Detects the truncated source of a job before it is stored, by converting it to a thumbnail.</summary>
 internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly Transform Still = new() { Width = 16, Height = 16, Format = ImageFormat.Jpeg };
-    private static readonly Transform Animated = Still with { Format = ImageFormat.Gif };
 
     /// <summary>
     /// Checks the source image of a job if it lacks its end marker, which some encoders omit without losing any pixels.
@@ -21,16 +20,8 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
     /// <returns>An error if the image is truncated, or null if it is complete or the check was inconclusive.</returns>
     public async Task<Problem?> CheckAsync(string tenant, Upload upload, ImageHeader header, string? trace) =>
         EndMarker.IsMissing(upload.Source.Span, header.Format)
-            ? await DecodeAsync(CreateOrder(tenant, upload, header, Still, trace))
+            ? await DecodeAsync(CreateOrder(tenant, upload, header, trace))
             : null;
-
-    /// <summary>Checks an original. It can replace an only copy, so all its frames are always decoded.</summary>
-    /// <returns>An error if the image is damaged, or null if it is intact or the check was inconclusive.</returns>
-    public Task<Problem?> CheckOriginalAsync(string tenant, Upload upload, ImageHeader header, string? trace)
-    {
-        var isAnimated = header.Frames > 1 && header.Format.Info().MayBeAnimated;
-        return DecodeAsync(CreateOrder(tenant, upload, header, isAnimated ? Animated : Still, trace));
-    }
 
     private async Task<Problem?> DecodeAsync(ConversionOrder order)
     {
@@ -49,14 +40,13 @@ internal sealed class TruncationCheck(IConverter converter, TimeProvider time)
         }
     }
 
-    private ConversionOrder CreateOrder(
-        string tenant, Upload upload, ImageHeader header, Transform transform, string? trace) =>
+    private ConversionOrder CreateOrder(string tenant, Upload upload, ImageHeader header, string? trace) =>
         new()
         {
             Id = Guid.CreateVersion7(time.GetUtcNow()),
             Tenant = tenant,
             // Copy the bytes, because a timed-out conversion may still be reading them while the job is being stored.
-            Request = new ConversionRequest(upload.Source.ToArray(), transform),
+            Request = new ConversionRequest(upload.Source.ToArray(), Still),
             ContentHash = System.Convert.ToHexStringLower(upload.SourceHash),
             Header = header,
             Remaining = TimeLimit,

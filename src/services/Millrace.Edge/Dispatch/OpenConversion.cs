@@ -34,7 +34,7 @@ internal sealed class OpenConversion
         ConversionOrder order, FirstSightPermit permit, DispatchServices services, Action<OpenConversion> onOver)
     {
         (Order, _permit, _services, _onOver) = (order, permit, services, onOver);
-        _lane = LaneSelector.SelectLane(order.Header, order.Request.Workload);
+        _lane = order.IsBackground ? Lane.Heavy : LaneSelector.SelectLane(order.Header, order.Request.Workload);
         _startedAt = services.Time.GetTimestamp();
         _state = new DispatchState(services.Timeouts, order.Remaining);
         _timer = services.Time.CreateTimer(

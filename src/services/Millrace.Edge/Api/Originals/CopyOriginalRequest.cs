@@ -12,6 +12,8 @@ internal sealed record CopyOriginalRequest(
 
     [Description(OriginalOperations.Removal)] public bool RemoveLocation { get; init; }
 
+    [Description(OriginalOperations.Undecodable)] public bool AllowUndecodable { get; init; }
+
     protected override Problem? Check() => OriginalRequest.CheckPath(Path);
 }
 

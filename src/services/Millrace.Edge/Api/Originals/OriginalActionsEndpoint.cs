@@ -51,7 +51,7 @@ internal sealed class OriginalActionsEndpoint(
     {
         if (ReadConditions(context, copy.Overwrite, out var conditions) is { } badHeaders) return badHeaders;
         var order = new UploadOrder(copy.Path, conditions, new(RemoveLocation: copy.RemoveLocation));
-        return await uploader.CopyAsync(context, copy.Source, order);
+        return await uploader.CopyAsync(context, copy.Source, order with { AllowsUndecodable = copy.AllowUndecodable });
     }
 
     // Without the read scope, a key could move a private image to a path that is served without signatures.

@@ -14,6 +14,8 @@ internal sealed partial class OriginalEndpoint(
     ApiErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
     ILogger<OriginalEndpoint> log)
 {
+    public const string AllowUndecodableName = "allowUndecodable";
+
     public Task PutAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandlePutAsync);
 
     public Task GetAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandleGetAsync);
@@ -26,10 +28,19 @@ internal sealed partial class OriginalEndpoint(
 
         // An ETag comes from a read, so it can refer to the NFC form of the path. Other uploads use the exact path.
         if (conditions.IfMatch is not null) path = await CreateFallback(context).ResolveAsync(path);
-        var text = (string?)context.Request.Query[UploadRules.RemoveLocationName] ?? bool.FalseString;
-        return bool.TryParse(text, out var removes)
-            ? await uploader.UploadAsync(context, new(path, conditions, new(RemoveLocation: removes)))
-            : OriginalRequest.BadParameter(UploadRules.RemoveLocationName, "true or false");
+        if (ReadFlag(context, UploadRules.RemoveLocationName) is not { } removesLocation)
+            return OriginalRequest.BadParameter(UploadRules.RemoveLocationName, "true or false");
+        if (ReadFlag(context, AllowUndecodableName) is not { } allowsUndecodable)
+            return OriginalRequest.BadParameter(AllowUndecodableName, "true or false");
+        var order = new UploadOrder(path, conditions, new(RemoveLocation: removesLocation));
+        return await uploader.UploadAsync(context, order with { AllowsUndecodable = allowsUndecodable });
+    }
+
+    // Returns null if the value is invalid.
+    private static bool? ReadFlag(HttpContext context, string name)
+    {
+        var text = (string?)context.Request.Query[name] ?? bool.FalseString;
+        return bool.TryParse(text, out var value) ? value : null;
     }
 
     private async Task<Problem?> HandleDeleteAsync(HttpContext context)

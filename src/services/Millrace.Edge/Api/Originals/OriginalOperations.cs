@@ -12,6 +12,9 @@ internal static class OriginalOperations
 {
     public const string Removal = "Whether to remove the location from the file's metadata. Default: false.";
 
+    public const string Undecodable =
+        "Whether a file that the server cannot decode may replace an original. Default: false.";
+
     private static readonly ProblemKind[] CommonProblems =
     [
         ProblemKinds.BadParameter, ProblemKinds.TenantSuspended, ProblemKinds.RegionNotAllowed,
@@ -30,6 +33,8 @@ internal static class OriginalOperations
         OriginalProblems.PreconditionFailed, ProblemKinds.TooManyBytes, ProblemKinds.UnsupportedMediaType,
         ProblemKinds.UnsupportedFormat, ProblemKinds.Damaged, ProblemKinds.TooManyPixels,
         OriginalProblems.DigestMismatch, OriginalProblems.FormatNotAllowed, OriginalProblems.ReplacingTooFast,
+        OriginalProblems.Undecodable, ProblemKinds.QueueFull, ProblemKinds.QueueDeadline, ProblemKinds.QueueUnavailable,
+        ProblemKinds.NoKernel, ProblemKinds.WorkerLost, ProblemKinds.Held, ProblemKinds.TooManyFrames,
     ];
 
     private static readonly Response[] Stored =
@@ -43,7 +48,10 @@ internal static class OriginalOperations
     public static Operation Put => new("putOriginal", "Store or replace an original", Stored)
     {
         Parameters =
-            [DescribePath(), Query(UploadRules.RemoveLocationName, Removal, Flag(Removal)), .. DescribeUploadHeaders()],
+        [
+            DescribePath(), Query(UploadRules.RemoveLocationName, Removal, Flag(Removal)),
+            Query(OriginalEndpoint.AllowUndecodableName, Undecodable, Flag(Undecodable)), .. DescribeUploadHeaders(),
+        ],
         Body = document => new() { Required = true, Description = "The image.", Content = DescribeFile(document) },
         Problems = [.. KeyProblems, OriginalProblems.BadPath, .. UploadProblems, .. CommonProblems],
     };

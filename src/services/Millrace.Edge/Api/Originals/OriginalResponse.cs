@@ -40,6 +40,7 @@ internal static class OriginalResponse
         WriteStatus.TooMuchGarbage =>
             Problem.Create(OriginalProblems.ReplacingTooFast) with { RetryAfter = conditions.Garbage!.Grace },
         WriteStatus.Damaged => Problem.Create(OriginalProblems.Corrupt),
+        WriteStatus.MayNotReplace => Problem.Create(OriginalProblems.Undecodable),
         WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
         WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
         _ => Problem.Create(OriginalProblems.StorageLimitExceeded) with

@@ -1,12 +1,12 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
-using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
@@ -16,9 +16,9 @@ using Millrace.Originals;
 
 namespace Millrace.Edge.Api.Originals;
 
-/// <summary>Admits, reads, probes and stores an upload or a copy. A rejected image is never stored.</summary>
+/// <summary>Admits, reads, checks and stores an upload or a copy. A rejected image is never stored.</summary>
 internal sealed class OriginalUploader(
-    OriginalWriter writer, BodyReader body, AdmissionGate gate, TruncationCheck truncation,
+    OriginalWriter writer, BodyReader body, AdmissionGate gate, UploadCheck check, OriginalLibraries libraries,
     NamedSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
 {
     /// <summary>Stores the request body for the authenticated caller and responds, or returns an error.</summary>
@@ -54,30 +54,41 @@ internal sealed class OriginalUploader(
         var reading = await sources.ReadAsync(context, source, admitted, deadline);
         using var upload = reading.Value;
         if (upload is null) return reading.Error;
+        order = order with { IsCopyOfOriginal = OriginalPath.FromSource(source) is not null };
         return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
     }
 
     private async Task<Problem?> StoreAsync(HttpContext context, UploadOrder order, Upload upload, ImageLimits limits)
     {
-        var (header, problem) = await ProbeAsync(context, upload, limits, order.Rules);
-        if (problem is not null) return CurlHint.Append(context.Request, problem);
+        var probed = Probe(upload, limits, order.Rules);
+        if (!probed.IsSuccess) return CurlHint.Append(context.Request, probed.Error);
         if (order.Rules.RemoveLocation) upload.RemoveLocation();
+        var isStored = order.IsCopyOfOriginal || await IsStoredAsync(context, order.Path, upload);
+        var verdict = isStored ? UploadVerdict.Decodable : await check.RunAsync(context, upload, probed.Value, limits);
+        if (!verdict.IsSuccess) return CurlHint.Append(context.Request, verdict.Error);
         var request = OriginalRequest.HashIdempotencyKey(context.Request);
-        var original = Describe(order.Path, upload, header!) with { Request = request, FocalPoint = upload.FocalPoint };
-        return await writer.PutAsync(context, original, order.Conditions, order.Claim);
+        var original = Describe(order.Path, upload, probed.Value) with { Request = request };
+        var reason = order.AllowsUndecodable ? null : verdict.Value.UndecodableReason;
+        var conditions = order.Conditions with { MayReplace = reason is null };
+        var problem = await writer.PutAsync(context, original, conditions, order.Claim);
+        return problem?.Kind == OriginalProblems.Undecodable ? Problem.Create(problem.Kind, reason!) : problem;
     }
 
-    private async Task<(ImageHeader? Header, Problem? Problem)> ProbeAsync(
-        HttpContext context, Upload upload, ImageLimits limits, UploadRules rules)
+    private static Result<ImageHeader, Problem> Probe(Upload upload, ImageLimits limits, UploadRules rules)
     {
         if (!upload.Watermark.IsEmpty)
-            return (null, Problem.Create(ProblemKinds.BadMultipart, "An original cannot include a watermark field."));
-        var verdict = SourceCheck.Check(upload.Source.Span, 1, limits);
-        if (verdict.Failure is { } failure)
-            return (null, Problem.Create(ProblemKinds.FromFailure(failure), verdict.Reason));
-        if (rules.Check(verdict.Header!) is { } forbidden) return (null, forbidden);
-        var (tenant, trace) = (ApiErrorHandler.GetTenant(context), EdgeActivities.GetTraceParent(context.Request));
-        return (verdict.Header, await truncation.CheckOriginalAsync(tenant, upload, verdict.Header!, trace));
+            return Problem.Create(ProblemKinds.BadMultipart, "An original cannot include a watermark field.");
+        var source = SourceCheck.Check(upload.Source.Span, 1, limits);
+        if (source.Failure is { } failure) return Problem.Create(ProblemKinds.FromFailure(failure), source.Reason);
+        if (rules.Check(source.Header!) is { } forbidden) return forbidden;
+        return source.Header!;
+    }
+
+    private async Task<bool> IsStoredAsync(HttpContext context, string path, Upload upload)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var current = await libraries.Select(caller).FindAsync(caller.Tenant, path, context.RequestAborted);
+        return current?.Sha256 == Convert.ToHexStringLower(upload.SourceHash);
     }
 
     private static OriginalUpload Describe(string path, Upload upload, ImageHeader header)
@@ -86,7 +97,11 @@ internal sealed class OriginalUploader(
         var type = Gzip.Matches(upload.Source.Span) ? "application/gzip" : header.Format.MediaType();
         var shape = ShapeProbe.AddShape(header, upload.Source.Span).Shape ?? new(header.Width, header.Height);
         var (width, height) = shape.GetUprightSize();
-        return new(path, upload.Source, header.Format.Name(), type, width, height) { Hash = upload.SourceHash };
+        return new(path, upload.Source, header.Format.Name(), type, width, height)
+        {
+            Hash = upload.SourceHash,
+            FocalPoint = upload.FocalPoint,
+        };
     }
 }
 
@@ -95,4 +110,11 @@ internal sealed class OriginalUploader(
 /// <param name="Claim">The claim of a single-use upload URL, or null.</param>
 internal sealed record UploadOrder(
     string Path, WriteConditions Conditions, UploadRules Rules, long BytesMax = long.MaxValue,
-    UploadClaim? Claim = null);
+    UploadClaim? Claim = null)
+{
+    /// <summary>Whether a file that this server cannot decode may replace an original.</summary>
+    public bool AllowsUndecodable { get; init; }
+
+    /// <summary>Whether the file is one of the tenant's originals, which needs no check.</summary>
+    public bool IsCopyOfOriginal { get; init; }
+}

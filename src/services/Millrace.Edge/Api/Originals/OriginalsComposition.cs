@@ -23,7 +23,7 @@ public static class OriginalsComposition
             provider => provider.GetRequiredService<TrashEvictionReporter>().Report);
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
-        services.AddSingleton<OriginalActions>().AddSingleton<OriginalActionsEndpoint>();
+        services.AddSingleton<OriginalActions>().AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());

@@ -37,6 +37,10 @@ internal static class OriginalProblems
     public static ProblemKind FormatNotAllowed { get; } = new(415, "format-not-allowed",
         "This upload does not allow the image's format", "Convert the image to an allowed format.");
 
+    public static ProblemKind Undecodable { get; } = new(422, "replacement-undecodable",
+        "The server cannot decode the file, so it did not replace the original",
+        "Upload the file to a new path. To replace the original anyway, set allowUndecodable (--allow-undecodable).");
+
     public static ProblemKind ReplacingTooFast { get; } = new(429, "replacing-too-fast",
         "Too many of the tenant's replaced files are waiting to be deleted", "Retry after the time in Retry-After.");
 
@@ -47,6 +51,6 @@ internal static class OriginalProblems
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
-        NotInTrash, PreconditionFailed, FormatNotAllowed, ReplacingTooFast, Corrupt,
+        NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt,
     ];
 }
