@@ -127,6 +127,7 @@ internal static class Targets
     private static void ReadMetadata(byte[] bytes, ImageHeader? header)
     {
         LocationEraser.Erase([.. bytes]);
+        MetadataEraser.Erase([.. bytes], MetadataPolicy.Strip);
         var notice =
             (header?.Format == ImageFormat.Png ? PngNotices.Read(bytes) : ExifCopyright.Read(bytes)).Write();
         Require(notice is null or { Length: < 65_000 }, "the copyright notice does not fit in a JPEG segment");

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using ImageMagick;
 using Millrace.Imaging.Privacy;
+using Millrace.Imaging.Transforms;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -88,7 +89,8 @@ public sealed class LocationTests(LocationTests.Server server) : IClassFixture<L
         {
             var mutated = file[..random.Next(1, Math.Min(file.Length, 8000))];
             for (var i = 0; i < 30; i++) mutated[random.Next(mutated.Length)] = (byte)random.Next(-2, 20);
-            Assert.Null(Record.Exception(() => LocationEraser.Erase(mutated)));
+            Assert.Null(Record.Exception(() => LocationEraser.Erase([.. mutated])));
+            Assert.Null(Record.Exception(() => MetadataEraser.Erase(mutated, MetadataPolicy.Strip)));
         });
     }
 

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Millrace.Imaging.Info;
 
 /// <summary>
-/// Removes location data from Exif, IPTC and XMP fields. Camera vendors define their own XMP properties, so the filter
-/// matches words in field names instead of using a list of fields. It does not examine captions or keywords.
+/// Removes locations, serial numbers and camera owners from Exif, IPTC and XMP fields. Camera vendors define their own
+/// XMP properties, so the filter matches words in field names. It does not examine captions or keywords.
 /// </summary>
 internal static partial class LocationFilter
 {
@@ -25,18 +25,26 @@ internal static partial class LocationFilter
         ],
         StringComparison.OrdinalIgnoreCase);
 
+    // A camera's serial numbers and its owner link all photos that it has taken.
+    private static readonly SearchValues<string> IdentityTerms =
+        SearchValues.Create(["serial", "ownername", "cameraowner"], StringComparison.OrdinalIgnoreCase);
+
     // These terms match only whole words, because "city" also occurs in "Opacity" and "state" in "WebStatement".
     private static readonly HashSet<string> Words = new(StringComparer.OrdinalIgnoreCase)
     {
         "city", "state", "place", "places", "street", "adr", "geo", "lat", "lon", "lng", "cell", "data", "xyz",
     };
 
+    // A fast search for the same words spares most names the splitting.
+    private static readonly SearchValues<string> WordParts =
+        SearchValues.Create([.. Words], StringComparison.OrdinalIgnoreCase);
+
     private static readonly SearchValues<char> EncodedCharacters =
         SearchValues.Create("+/=-_\r\n0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     /// <summary>Filters Exif fields that are keyed by their libvips names.</summary>
     public static IReadOnlyDictionary<string, string> FilterExif(IReadOnlyDictionary<string, string> fields) => fields
-        .Where(field => !field.Key.StartsWith(GpsDirectory, StringComparison.Ordinal) && !IsLocationName(field.Key))
+        .Where(field => !field.Key.StartsWith(GpsDirectory, StringComparison.Ordinal) && !IsPrivateName(field.Key))
         .ToDictionary();
 
     /// <summary>Filters IPTC or XMP fields at every level of nesting.</summary>
@@ -45,7 +53,7 @@ internal static partial class LocationFilter
         var retained = new Dictionary<string, object>();
         foreach (var (name, value) in fields)
         {
-            if (!IsLocationName(name) && FilterValue(value) is { } filtered) retained[name] = filtered;
+            if (!IsPrivateName(name) && FilterValue(value) is { } filtered) retained[name] = filtered;
         }
         return retained;
     }
@@ -58,8 +66,19 @@ internal static partial class LocationFilter
         _ => IsOpaque((string)value) ? null : value,
     };
 
-    public static bool IsLocationName(string name) =>
-        name.AsSpan().ContainsAny(Terms) || WordPattern().Matches(name).Any(word => Words.Contains(word.Value));
+    public static bool IsLocationName(ReadOnlySpan<char> name)
+    {
+        if (name.ContainsAny(Terms)) return true;
+        if (!name.ContainsAny(WordParts)) return false;
+        foreach (var word in WordPattern().EnumerateMatches(name))
+        {
+            if (Words.GetAlternateLookup<ReadOnlySpan<char>>().Contains(name.Slice(word.Index, word.Length)))
+                return true;
+        }
+        return false;
+    }
+
+    private static bool IsPrivateName(string name) => IsLocationName(name) || name.AsSpan().ContainsAny(IdentityTerms);
 
     // An embedded XML or JSON document, or a Base64 or hexadecimal block such as a thumbnail with its own Exif data.
     private static bool IsOpaque(string value)

@@ -2,11 +2,17 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Imaging.Privacy;
 
-/// <summary>Overwrites the location in the directories of Exif data, TIFF and BigTIFF.</summary>
-/// <param name="tiff">The data from a TIFF header to the end of its block.</param>
-/// <param name="budget">The number of bytes that may still be visited. It ends cycles and overlapping values.</param>
-internal ref struct ExifEraser(Span<byte> tiff, long budget)
+/// <summary>Removes fields and previews from the directories of Exif data, TIFF and BigTIFF.</summary>
+internal ref struct ExifEraser(TiffBlock block, MetadataParts parts)
 {
+    private const int SubfileType = 0x00FE;
+    private const int StripOffsets = 0x0111;
+    private const int StripLengths = 0x0117;
+    private const int TileOffsets = 0x0144;
+    private const int TileLengths = 0x0145;
+    private const int Subdirectories = 0x014A;
+    private const int JpegOffset = 0x0201;
+    private const int JpegLength = 0x0202;
     private const int Iptc = 0x83BB;
     private const int ExifDirectory = 0x8769;
     private const int GpsDirectory = 0x8825;
@@ -16,19 +22,9 @@ internal ref struct ExifEraser(Span<byte> tiff, long budget)
     private static readonly byte[][] Signatures =
         ["II*\0"u8.ToArray(), "MM\0*"u8.ToArray(), "II+\0\b\0\0\0"u8.ToArray(), "MM\0+\0\b\0\0"u8.ToArray()];
 
-    private readonly Span<byte> _tiff = tiff;
-    private readonly bool _isLittleEndian = tiff[0] == 'I';
-    private readonly int _offsetBytes = tiff[2] + tiff[3] == '*' ? 4 : 8;
-    private long _budget = budget;
+    private TiffBlock _block = block;
 
-    // The size of one value of each field type, or 0 if there is no such type.
-    private static ReadOnlySpan<byte> TypeBytes => [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8, 4, 0, 0, 8, 8, 8];
-
-    private readonly int CountBytes => _offsetBytes == 4 ? 2 : 8;
-
-    private readonly int EntryBytes => 4 + (2 * _offsetBytes);
-
-    public static void EraseLocation(Span<byte> file)
+    public static void Erase(Span<byte> file, MetadataParts parts)
     {
         var remaining = 4L * file.Length;
         foreach (var signature in Signatures)
@@ -36,9 +32,10 @@ internal ref struct ExifEraser(Span<byte> tiff, long budget)
             for (var at = file.Find(signature); at >= 0; at = file.Find(signature, at + 1))
             {
                 // A cycle in one block must leave some of the budget for the others.
-                var eraser = new ExifEraser(GetBlock(file, at), remaining / 2);
-                eraser.VisitAll();
-                remaining = (remaining / 2) + eraser._budget;
+                var block = new TiffBlock(GetBlock(file, at), remaining / 2);
+                var eraser = new ExifEraser(block, IsExif(file, at, block) ? parts : parts & MetadataParts.Location);
+                eraser.VisitAll(isTiffFile: at == 0);
+                remaining = (remaining / 2) + eraser._block.Budget;
             }
         }
     }
@@ -55,80 +52,143 @@ internal ref struct ExifEraser(Span<byte> tiff, long budget)
         return file.Within(start, Math.Clamp(length, 4, file.Length - start));
     }
 
-    private void VisitAll()
+    // The signature can also occur in pixels, and it begins the index of a JPEG's gain map (MPF).
+    private static bool IsExif(Span<byte> file, int start, TiffBlock block)
     {
-        var directory = Read(_offsetBytes, _offsetBytes);
-        while (directory > 0) directory = Visit(directory, depth: 0, isLocation: false);
+        var before = file[Math.Max(0, start - 8)..start];
+        if (before.EndsWith("MPF\0"u8)) return false;
+        var isLabeled = before.IndexOf("Exif"u8) >= 0 || before.StartsWith("EXIF"u8) || before.EndsWith("eXIf"u8);
+        return start == 0 || isLabeled || block.Read(block.OffsetBytes, block.OffsetBytes) == 8;
     }
 
-    // Returns the offset of the next directory, or 0.
-    private long Visit(long directory, int depth, bool isLocation)
+    // Most tags below 0x8000 describe the pixels of a TIFF file, and most of the others describe a photo.
+    private static MetadataParts Classify(int tag) => tag switch
     {
-        var (first, length) = (directory + CountBytes, Read(directory, CountBytes) * EntryBytes);
-        if (directory == 0 || depth > DepthMax || !HasType(first) || Take(first, length).IsEmpty) return 0;
-        for (var entry = first; entry < first + length; entry += EntryBytes)
+        // The artist and the copyright.
+        0x013B or 0x8298 => MetadataParts.None,
+        // The document name, description, make and model; page name; software and date; computer; Windows ratings.
+        (>= 0x010D and <= 0x0110) or 0x011D or 0x0131 or 0x0132 or 0x013C or 0x4746 or 0x4749 => MetadataParts.Details,
+        // The sample layout of SGI, the Photoshop resources, the profile and the parameters of LERC.
+        < 0x8000 or (>= 0x80E3 and <= 0x80E6) or 0x8649 or 0x8773 or 0xC5F2 => MetadataParts.None,
+        // The Exif version, color space, dimensions, interoperability directory (Adobe RGB) and gamma.
+        0x9000 or (>= 0xA001 and <= 0xA003) or 0xA005 or 0xA500 => MetadataParts.None,
+        _ => MetadataParts.Details,
+    };
+
+    private void VisitAll(bool isTiffFile)
+    {
+        var hasImage = false;
+        long link = _block.OffsetBytes;
+        while (_block.Read(link, _block.OffsetBytes) is var directory && _block.Open(directory) is > 0 and var end)
         {
-            if (isLocation) TakeValue(entry).Clear();
-            else VisitEntry(entry, depth);
+            // In Exif data, the second directory is the thumbnail. In a TIFF file, it can be another page.
+            var next = _block.Read(end, _block.OffsetBytes);
+            var isPreview = isTiffFile ? IsReduced(directory, end) && (hasImage || next > 0) : hasImage;
+            if (isPreview && parts.HasFlag(MetadataParts.Previews))
+            {
+                EraseImage(directory, end);
+                _block.Write(link, _block.OffsetBytes, next);
+                continue;
+            }
+            hasImage = true;
+            link = Filter(directory, end, depth: 0);
         }
-        var next = Read(first + length, _offsetBytes);
-        if (isLocation) _tiff.Within(directory, CountBytes + length).Clear();
-        else UnlinkLocation(directory, first + length);
-        return next;
     }
 
-    // libtiff rejects an empty directory, so the entry that points to it is removed.
-    private readonly void UnlinkLocation(long directory, long end)
+    private readonly bool IsReduced(long directory, long end) =>
+        _block.ReadNumber(_block.FindEntry(directory, end, SubfileType)) == 1;
+
+    // Moves the remaining entries and the offset of the next directory up, and returns the position of that offset.
+    private long Filter(long directory, long end, int depth)
     {
-        var entry = directory + CountBytes;
-        while (entry < end && !(Read(entry, 2) == GpsDirectory && IsPointer(entry))) entry += EntryBytes;
-        var rest = _tiff.Within(entry, end + _offsetBytes - entry);
-        if (rest.Length < EntryBytes) return;
-        rest[EntryBytes..].CopyTo(rest);
-        var count = _tiff.Within(directory, CountBytes);
-        var value = Read(directory, CountBytes) - 1;
-        for (var i = 0; i < count.Length; i++) count[_isLittleEndian ? i : CountBytes - 1 - i] = (byte)(value >> 8 * i);
+        var (first, size) = (directory + _block.CountBytes, _block.EntryBytes);
+        var kept = first;
+        for (var entry = first; entry < end; entry += size)
+        {
+            if (!FilterEntry(entry, depth)) continue;
+            _block.Within(entry, size).CopyTo(_block.Within(kept, size));
+            kept += size;
+        }
+        if (kept == end) return end;
+        var next = _block.Read(end, _block.OffsetBytes);
+        _block.Within(kept, end - kept).Clear();
+        _block.Write(kept, _block.OffsetBytes, next);
+        _block.Write(directory, _block.CountBytes, (kept - first) / size);
+        return kept;
     }
 
-    private void VisitEntry(long entry, int depth)
+    // Returns whether the entry remains. libtiff rejects an empty directory, so its entry is removed with it.
+    private bool FilterEntry(long entry, int depth)
     {
-        var tag = Read(entry, 2);
-        if (tag is ExifDirectory or GpsDirectory && IsPointer(entry))
-            _ = Visit(Read(entry + 4 + _offsetBytes, GetTypeBytes(entry)), depth + 1, tag == GpsDirectory);
-        if (tag == Iptc) PhotoshopEraser.EraseIptcLocation(TakeValue(entry));
-
-        // Several makers store place names in their notes. Apple's notes have none, and control the display of HDR.
-        if (tag == MakerNote && TakeValue(entry) is var note && !note.StartsWith("Apple iOS"u8)) note.Clear();
+        var tag = _block.ReadTag(entry);
+        switch (tag)
+        {
+            case ExifDirectory:
+                return depth == DepthMax || FilterSubdirectory(_block.ReadNumber(entry), depth + 1);
+            case GpsDirectory when parts.HasFlag(MetadataParts.Location):
+                EraseValues(_block.ReadNumber(entry));
+                return false;
+            case Subdirectories when parts.HasFlag(MetadataParts.Previews) && depth == 0:
+                EraseSubimages(entry);
+                return false;
+            case Iptc:
+                PhotoshopEraser.EraseIptc(_block.TakeValue(entry), parts);
+                return true;
+        }
+        var content = tag == MakerNote ? ClassifyMakerNote(_block.TakeValue(entry)) : Classify(tag);
+        if ((content & parts) == MetadataParts.None) return true;
+        _block.TakeValue(entry).Clear();
+        return false;
     }
 
-    private readonly bool IsPointer(long entry) => HasType(entry) && Read(entry + 4, _offsetBytes) == 1;
-
-    private readonly bool HasType(long entry) => GetTypeBytes(entry) > 0;
-
-    private readonly int GetTypeBytes(long entry) =>
-        Read(entry + 2, 2) is var type && type < TypeBytes.Length ? TypeBytes[(int)type] : 0;
-
-    // A small value is stored in place of its offset.
-    private Span<byte> TakeValue(long entry)
+    // Makers store place names, serial numbers and previews in their notes. Apple's have none, and control HDR.
+    private static MetadataParts ClassifyMakerNote(Span<byte> note)
     {
-        var (length, field) = (GetTypeBytes(entry) * Read(entry + 4, _offsetBytes), entry + 4 + _offsetBytes);
-        return Take(length <= _offsetBytes ? field : Read(field, _offsetBytes), length);
+        if (note.StartsWith("Apple iOS"u8)) return MetadataParts.None;
+        var hasColorScan = note.Find([0xFF, 0xDA, 0, 12, 3]) >= 0;
+        return hasColorScan ? MetadataParts.Location | MetadataParts.Previews : MetadataParts.Location;
     }
 
-    private Span<byte> Take(long start, long length)
+    private bool FilterSubdirectory(long directory, int depth)
     {
-        var range = _tiff.Within(start, length <= _budget ? length : 0);
-        _budget -= range.Length;
-        return range;
+        var end = _block.Open(directory);
+        return end == 0 || Filter(directory, end, depth) > directory + _block.CountBytes;
     }
 
-    // Returns 0 outside the data, and limits the value to 32 bits.
-    private readonly long Read(long start, int size)
+    private void EraseValues(long directory)
     {
-        var bytes = _tiff.Within(start, size);
-        var value = 0L;
-        for (var i = 0; i < bytes.Length; i++)
-            value = Math.Min((value << 8) | bytes[_isLittleEndian ? size - 1 - i : i], uint.MaxValue);
-        return value;
+        var end = _block.Open(directory);
+        for (var entry = directory + _block.CountBytes; entry < end; entry += _block.EntryBytes)
+            _block.TakeValue(entry).Clear();
+        _block.Within(directory, end - directory).Clear();
+    }
+
+    private void EraseSubimages(long entry)
+    {
+        var count = _block.TakeValue(entry).IsEmpty ? 0 : _block.ReadCount(entry);
+        for (var i = 0; i < count; i++)
+        {
+            var directory = _block.ReadNumber(entry, i);
+            if (_block.Open(directory) is > 0 and var end) EraseImage(directory, end);
+        }
+    }
+
+    // A page can share values such as its profile with a preview, so only the selected values are erased.
+    private void EraseImage(long directory, long end)
+    {
+        var start = _block.ReadNumber(_block.FindEntry(directory, end, JpegOffset));
+        var length = _block.ReadNumber(_block.FindEntry(directory, end, JpegLength));
+        if (_block.Within(start, 2) is [0xFF, 0xD8])
+            _block.Take(start, Math.Min(length, _block.Length - start)).Clear();
+        EraseRanges(_block.FindEntry(directory, end, StripOffsets), _block.FindEntry(directory, end, StripLengths));
+        EraseRanges(_block.FindEntry(directory, end, TileOffsets), _block.FindEntry(directory, end, TileLengths));
+        _block.Within(directory, Filter(directory, end, depth: 1) - directory).Clear();
+    }
+
+    private void EraseRanges(long offsets, long lengths)
+    {
+        var count = _block.TakeValue(offsets).IsEmpty ? 0 : _block.ReadCount(offsets);
+        for (var i = 0; i < count; i++)
+            _block.Take(_block.ReadNumber(offsets, i), _block.ReadNumber(lengths, i)).Clear();
     }
 }

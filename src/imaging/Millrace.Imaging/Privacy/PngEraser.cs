@@ -4,16 +4,22 @@ using Millrace.Imaging.Info;
 
 namespace Millrace.Imaging.Privacy;
 
-/// <summary>Overwrites the text chunks of PNG that can contain a location, and updates metadata checksums.</summary>
+/// <summary>Overwrites text chunks and private chunks of PNG, and updates the checksums of metadata.</summary>
 internal static class PngEraser
 {
     private const int FramingBytes = 12;
     private const int KeywordBytesMax = 79;
 
+    private static readonly uint[] CrcTable = [.. Enumerable.Range(0, 256).Select(ComputeCrcOfByte)];
+
     private static ReadOnlySpan<byte> Signature => [0x89, 0x50, 0x4E, 0x47, 0x0D, 0x0A, 0x1A, 0x0A];
 
+    // The ancillary chunks that affect the display.
+    private static ReadOnlySpan<byte> DisplayChunks =>
+        "tRNS,gAMA,cHRM,sRGB,iCCP,cICP,mDCV,cLLI,mDCv,cLLi,sBIT,bKGD,pHYs,acTL,fcTL,fdAT,iDOT,gmAP,gdAT"u8;
+
     // An icon can contain several PNG images.
-    public static void EraseLocation(Span<byte> file)
+    public static void Erase(Span<byte> file, MetadataParts parts)
     {
         while (file.Find(Signature) is >= 0 and var start)
         {
@@ -23,42 +29,56 @@ internal static class PngEraser
             {
                 file = file[chunk.Length..];
                 if (chunk[4..].StartsWith("IEND"u8)) break;
-                Update(chunk);
+                Update(chunk, parts);
             }
         }
     }
 
-    private static void Update(Span<byte> chunk)
+    private static void Update(Span<byte> chunk, MetadataParts parts)
     {
-        var kind = Encoding.Latin1.GetString(chunk[4..8]);
-        if (kind is not ("eXIf" or "tEXt" or "zTXt" or "iTXt")) return;
-        if (kind != "eXIf" && MayHaveLocation(kind, chunk[8..^4]))
+        var kind = chunk[4..8];
+        var isCritical = !char.IsAsciiLetterLower((char)kind[0]);
+        if (isCritical || DisplayChunks.IndexOf(kind) >= 0) return;
+        if ((Classify(kind, chunk[8..^4]) & parts) != MetadataParts.None)
         {
             // Decoders skip a private, ancillary chunk.
-            "frEe"u8.CopyTo(chunk[4..]);
+            "frEe"u8.CopyTo(kind);
             chunk[8..].Clear();
         }
         BinaryPrimitives.WriteUInt32BigEndian(chunk[^4..], ComputeCrc(chunk[4..^4]));
     }
 
-    // ImageMagick stores Exif fields as text, and whole blocks as hexadecimal "raw profiles".
-    private static bool MayHaveLocation(string kind, Span<byte> data)
+    // Returns the parts that a chunk may contain, or none if another eraser has filtered its content.
+    private static MetadataParts Classify(ReadOnlySpan<byte> kind, ReadOnlySpan<byte> data)
     {
+        const MetadataParts opaque = MetadataParts.Location | MetadataParts.Previews;
+        if (kind.SequenceEqual("eXIf"u8)) return MetadataParts.None;
+        if ("tEXt,zTXt,iTXt"u8.IndexOf(kind) < 0) return MetadataParts.Previews;
         var keyword = Encoding.Latin1.GetString(data[..Math.Clamp(data.IndexOf((byte)0), 0, KeywordBytesMax)]);
-        return keyword == "XML:com.adobe.xmp"
-            ? kind == "zTXt" || data[keyword.Length..] is [0, 1, ..]
-            : keyword.StartsWith("Raw profile", StringComparison.Ordinal) || LocationFilter.IsLocationName(keyword);
+        if (keyword == "XML:com.adobe.xmp")
+        {
+            var isCompressed = kind.SequenceEqual("zTXt"u8) || data[keyword.Length..] is [0, 1, ..];
+            return isCompressed ? opaque : MetadataParts.None;
+        }
+
+        // ImageMagick stores Exif fields as text, and whole blocks as hexadecimal "raw profiles".
+        if (keyword.StartsWith("Raw profile", StringComparison.Ordinal)) return opaque;
+        if (keyword is "Author" or "Copyright") return MetadataParts.None;
+        return LocationFilter.IsLocationName(keyword) ? MetadataParts.Location : MetadataParts.Details;
     }
 
     // This project cannot reference System.IO.Hashing, which is a package.
     private static uint ComputeCrc(ReadOnlySpan<byte> bytes)
     {
         var crc = uint.MaxValue;
-        foreach (var value in bytes)
-        {
-            crc ^= value;
-            for (var bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ ((crc & 1) * 0xEDB88320);
-        }
+        foreach (var value in bytes) crc = (crc >> 8) ^ CrcTable[(byte)(crc ^ value)];
         return ~crc;
+    }
+
+    private static uint ComputeCrcOfByte(int value)
+    {
+        var crc = (uint)value;
+        for (var bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ ((crc & 1) * 0xEDB88320);
+        return crc;
     }
 }

@@ -1,7 +1,9 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Privacy;
 using Millrace.Imaging.Svg.Css;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.Svg;
 
@@ -38,7 +40,7 @@ public sealed class SvgSanitizer
         {
             if (SanitizeAttribute(source, name, value) is { } safe) copy.Attributes[name] = safe;
         }
-        if (source.Name == "style") copy.Children.Add(CssSanitizer.Sanitize(source.Text, ReportCss));
+        if (source.Name == "style") copy.Children.Add(SanitizeCss(source.Text));
         // If the SVG is pasted into a page, the browser parses elements inside these two as HTML.
         else if (source.Name is "title" or "desc") copy.Children.Add(source.Text);
         else CopyChildren(source, copy);
@@ -65,14 +67,16 @@ public sealed class SvgSanitizer
     private string? SanitizeAttribute(SvgElement element, string name, string value)
     {
         if (SvgElement.ReferenceAttributes.Contains(name)) return SanitizeReference(element, value.Trim());
-        if (name == "style") return CssSanitizer.Sanitize(value, ReportCss);
+        if (name == "style") return SanitizeCss(value);
         if (SvgAllowlist.IsText(name)) return value;
         if (!SvgAllowlist.ValueAttributes.Contains(name))
             return Remove(SvgFeatures.IsEventHandler(name) ? ImageWarnings.SvgScript : ImageWarnings.None);
-        if (CssSanitizer.SanitizeItem(value) is { } safe) return safe;
+        if (CssSanitizer.SanitizeItem(value) is { } safe) return DataUrl.EraseMetadataInCss(safe);
         ReportCss(value);
         return null;
     }
+
+    private string SanitizeCss(string css) => DataUrl.EraseMetadataInCss(CssSanitizer.Sanitize(css, ReportCss));
 
     private string? SanitizeReference(SvgElement element, string url)
     {
@@ -87,7 +91,11 @@ public sealed class SvgSanitizer
     {
         if (HeaderProbe.DetectFormat(content) is not { } format || format == ImageFormat.Pdf || format.IsVideo())
             return null;
-        if (format != ImageFormat.Svg) return DataUrl.Encode(content, format);
+        if (format != ImageFormat.Svg)
+        {
+            MetadataEraser.Erase(content, MetadataPolicy.Copyright);
+            return DataUrl.Encode(content, format);
+        }
         if (_nesting == SvgDocument.NestingMax) return null;
         _nesting++;
         var nested = Sanitize(content).Value;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Png;
@@ -24,13 +25,10 @@ internal static class SourceMetadata
     // An embedded thumbnail would reveal content that was cropped or blurred.
     private const string Thumbnail = "jpeg-thumbnail-data";
 
-    // The XMP properties that contain another image, or that announce a video or a gain map after the source image.
-    // The orientation would make a viewer rotate the result again.
-    private static readonly string[] StaleProperties =
-    [
-        ":Thumbnails", ":PageInfo", "GImg:", "GImage:", "GDepth:", "Container:", "hdrgm:", ":MotionPhoto",
-        ":MicroVideo", ":HasExtendedXMP", "tiff:Orientation",
-    ];
+    // These XMP properties announce a video or a gain map after the source image, or would make a viewer rotate the
+    // result again.
+    private static readonly SearchValues<string> StaleProperties =
+        SearchValues.Create(["Container:", "hdrgm:", "tiff:Orientation"], StringComparison.Ordinal);
 
     public static CopyrightNotices ReadNotices(Image image) =>
         CopyrightNotices.Read(GetBlock(image, Exif), GetBlock(image, Xmp), GetBlock(image, Iptc));
@@ -95,7 +93,7 @@ internal static class SourceMetadata
             if (field is not (Iptc or Xmp or "photoshop-data")) continue;
             var block = (byte[])image.Get(field);
             PhotoshopEraser.EraseThumbnails(block);
-            XmpEraser.Erase(block, name => StaleProperties.Any(part => name.Contains(part, StringComparison.Ordinal)));
+            XmpEraser.Erase(block, name => XmpProperties.IsPreview(name) || name.ContainsAny(StaleProperties));
             Replace(mutable, field, block);
         }
     });

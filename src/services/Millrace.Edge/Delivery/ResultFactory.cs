@@ -6,7 +6,6 @@ using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Svg;
-using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Delivery;
 
@@ -28,7 +27,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
     public static ImageResult.Ready FromSource(
         ImageRequest request, Representation representation, Upload source, IDisposable owner)
     {
-        if (HidesLocation(request)) source.RemoveLocation();
+        if (!request.Url.IsRaw) source.RemoveMetadata(request.Url.Transform.Metadata);
         var bytes = source.Source;
 
         // The media type and extension of SVG do not apply to an SVGZ file.
@@ -43,7 +42,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         var transform = source is null ? request.Url.Transform : request.ResolveTransform(source);
         var etag = request.Info is { } url
             ? ResultETag.Compute(sourceHash, url, info.Value.Location ? Build : Build + " without location")
-            : ResultETag.Compute(sourceHash, transform, GetProducer(request, source));
+            : ResultETag.Compute(sourceHash, transform, GetProducer(request));
         return new(etag, version, source, sourceBytes);
     }
 
@@ -59,11 +58,8 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         new(Describe(request, entry, entry.Source.Version), status, CreateBody(request, entry, source),
             new ConversionCharge(timing));
 
-    private static bool HidesLocation(ImageRequest request) =>
-        request.Url is { IsRaw: false, Transform.Metadata: not MetadataPolicy.Keep };
-
-    private string GetProducer(ImageRequest request, ImageHeader? source) =>
-        !IsPassthrough(request, source) ? Build : HidesLocation(request) ? "without location" : "";
+    private string GetProducer(ImageRequest request) =>
+        request.Url.IsRaw ? "" : Build;
 
     // The cache stores the kernel's complete metadata, so the body and the ETag of an info response are recreated with
     // the current location setting.

@@ -48,6 +48,10 @@ internal sealed class Upload : IDisposable
         SourceHash = SHA256.HashData(Source.Span);
     }
 
+    /// <summary>Overwrites the metadata that a conversion would remove. The hash remains that of the source.</summary>
+    public void RemoveMetadata(MetadataPolicy policy) =>
+        MetadataEraser.Erase(MemoryMarshal.AsMemory(Source).Span, policy);
+
     /// <summary>
     /// Leaves the buffers to the garbage collector instead of the pool, because a canceled conversion may still be
     /// reading them.
