@@ -30,9 +30,9 @@ public sealed record ImageLimits
     [Range(1L, 1_000_000_000L)] public long PixelsMax { get; init; } = 200_000_000;
 
     /// <summary>
-    /// Maximum number of source frames that a transform may process. Range: 1 to 100,000. Default: 1,000.
+    /// Maximum number of source frames that a transform may process. Range: 1 to 100,000. Default: 10,000.
     /// </summary>
-    [Range(1, 100_000)] public int FramesMax { get; init; } = 1_000;
+    [Range(1, 100_000)] public int FramesMax { get; init; } = 10_000;
 
     /// <summary>
     /// Maximum total number of pixels in the source frames that a transform processes. Range: 1 to 10 billion. Default:

@@ -56,12 +56,6 @@ internal sealed class Converter
                 : ConvertPrepared(prepared, header, pixels);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= warnings;
-            if (AnimatedAvif.IsNeeded(header, request.Workload.GetMaxOutputFrames(header.Format))
-                && !AnimatedAvif.CanDecode(GetArray(request.Source)))
-            {
-                image.Warnings |= ImageWarnings.AvifAnimation;
-            }
-
             return outcome;
         }
         catch (ImageDecodeException exception)
