@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Millrace.Core.Buffers;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 
@@ -7,7 +8,7 @@ namespace Millrace.Originals;
 /// <summary>Searches the tree of a commit, and caches its immutable nodes. Thread-safe.</summary>
 internal sealed class IndexTree(IObjectStore store)
 {
-    private const long CacheBytesMax = 64L << 20;
+    private static readonly long CacheBytesMax = ProcessMemory.Limit(64L << 20, divisor: 16);
 
     private readonly GenerationCache<IndexNode> _nodes = new(CacheBytesMax, node => node.EstimateBytes());
 

@@ -1,9 +1,11 @@
+using Millrace.Core.Buffers;
+
 namespace Millrace.Originals;
 
 /// <summary>Caches the latest commit of recently used tenants. Thread-safe.</summary>
 internal sealed class LatestCommits(CommitLog log, TimeProvider time)
 {
-    private const long CacheBytesMax = 64L << 20;
+    private static readonly long CacheBytesMax = ProcessMemory.Limit(64L << 20, divisor: 32);
     private static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();

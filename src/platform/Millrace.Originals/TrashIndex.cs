@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Millrace.Core.Buffers;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 
@@ -7,7 +8,7 @@ namespace Millrace.Originals;
 /// <summary>Reads and stores the states of trashes. Thread-safe.</summary>
 internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tree)
 {
-    private const long CacheBytesMax = 16L << 20;
+    private static readonly long CacheBytesMax = ProcessMemory.Limit(16L << 20, divisor: 64);
     private const int RecentCommitsMax = 16;
 
     private readonly GenerationCache<TrashState> _states = new(CacheBytesMax, state => state.EstimateBytes());

@@ -13,12 +13,12 @@ public static class ImageBuffers
 
     private const int ArraysPerProcessorMax = 32;
 
-    private static readonly long AvailableBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-    private static readonly HeapWatch Heap = new(AvailableBytes, () => GC.GetTotalMemory(forceFullCollection: false));
+    private static readonly HeapWatch Heap =
+        new(ProcessMemory.AvailableBytes, () => GC.GetTotalMemory(forceFullCollection: false));
 
     // The arrays of all sizes add up to twice the largest, so a full pool has at most a sixteenth of the memory.
     private static readonly int ArraysPerSize = (int)Math.Clamp(
-        AvailableBytes / (32 * PooledBytesMax), 1, ArraysPerProcessorMax * Environment.ProcessorCount);
+        ProcessMemory.AvailableBytes / (32 * PooledBytesMax), 1, ArraysPerProcessorMax * Environment.ProcessorCount);
 
     private static volatile ArrayPool<byte> Pool = ArrayPool<byte>.Create(PooledBytesMax, ArraysPerSize);
 

@@ -1,3 +1,5 @@
+using Millrace.Core.Buffers;
+
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
@@ -6,8 +8,12 @@ namespace Millrace.Edge.Delivery;
 /// </summary>
 internal sealed class RecentRequests
 {
-    private const int SlotCount = 8192;
     private const int TextLengthMax = 1024;
+
+    // The approximate size of a parsed request.
+    private const int SlotBytes = 2048;
+
+    private static readonly uint SlotCount = (uint)(ProcessMemory.Limit(16L << 20, divisor: 64) / SlotBytes);
 
     private readonly Slot?[] _slots = new Slot?[SlotCount];
 

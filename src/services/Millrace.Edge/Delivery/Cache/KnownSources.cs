@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Millrace.Core.Buffers;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
@@ -11,9 +12,10 @@ namespace Millrace.Edge.Delivery.Cache;
 /// </summary>
 internal sealed class KnownSources(PurgeLog purges)
 {
-    // About 50,000 sources with typical URLs.
-    private const long BytesMax = 48L << 20;
     private const int RecordBytes = 768;
+
+    // Up to about 50,000 sources with typical URLs.
+    private static readonly long BytesMax = ProcessMemory.Limit(48L << 20, divisor: 32);
 
     private readonly CacheIndex<(string Tenant, string Source, Guid? Version), KnownSource> _index = new();
 

@@ -1,3 +1,4 @@
+using Millrace.Core.Buffers;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 
@@ -6,8 +7,9 @@ namespace Millrace.Edge.Delivery.Cache;
 /// <summary>Keeps recently used watermark images in memory. Thread-safe.</summary>
 internal sealed class WatermarkCache(PurgeLog purges)
 {
-    private const long BytesMax = 64L << 20;
     private const int OverheadBytes = 1024;
+
+    private static readonly long BytesMax = ProcessMemory.Limit(64L << 20, divisor: 16);
 
     private readonly CacheIndex<WatermarkKey, CachedWatermark> _index = new();
 
