@@ -56,6 +56,20 @@ public sealed class UrlEndpointsTests : IAsyncLifetime
         Assert.Equal("https://img.acme.example" + Sign(pair, "/w:5" + Plain), onHost.Field("url"));
     }
 
+    [Theory]
+    [InlineData("thumb", null, "/pr:thumb")]
+    [InlineData(null, "preset=thumb,thumb", "/pr:thumb:thumb")]
+    [InlineData("thumb", "height=30", "/w:77/h:30")]
+    [InlineData(null, "width=5&preset=thumb", "/w:5")]
+    public async Task Sign_WithAPreset_NamesItOrAppliesItsOverrides(string? preset, string? transform, string options)
+    {
+        var pair = await CreatePairAsync();
+
+        var signed = await PostAsync("sign", new { source = Source, preset, transform });
+
+        Assert.Equal($"/t/{_own.Tenant}" + Sign(pair, options + Plain), signed.Field("url"));
+    }
+
     [Fact]
     public async Task Sign_WhatAnEdgeWouldReject_Returns400()
     {
@@ -67,6 +81,7 @@ public sealed class UrlEndpointsTests : IAsyncLifetime
             new { source = Source, options = "cb:a?b" }, new { source = Source, transform = "width=many" },
             new { source = Source, transform = "effort=2" }, new { source = Source, baseUrl = "javascript:x" },
             new { source = Source, url = Plain }, new { url = "/t/t-other/w:5" + Plain }, new { url = "" },
+            new { source = Source, preset = "none" }, new { url = Plain, preset = "thumb" },
         ];
 
         foreach (var request in requests)

@@ -12,7 +12,7 @@ public sealed class PresetCompletenessTests
     [InlineData("preset:example")]
     [InlineData("page:0/preset:example")]
     public void Read_WithAnyParameterInAPreset_KeepsTheParameter(string options) => Assert.All(
-        TransformExamples.All.Where(example => example.Transform.Watermark is null),
+        TransformExamples.All.Where(example => !HasImageAmongWatermarks(example.Transform)),
         example =>
         {
             // Unlike the API, image URLs keep the copyright fields by default.
@@ -30,6 +30,23 @@ public sealed class PresetCompletenessTests
     public void Read_WithAPresetAfterOptions_ReplacesOnlyTrimAndJpegAsGroups(
         string options, string preset, string expected) =>
         Assert.Equal(expected, Read($"keep_copyright:0/{options}/preset:example", preset)?.ToString());
+
+    [Theory]
+    [InlineData("wm:0.2:no/wmr:9/preset:example", "watermark=text:a&watermark-scale=5&watermark2=text:b")]
+    [InlineData("preset:example/wmt:Yw", "watermark=text:c&watermark-scale=5&watermark2=text:b")]
+    [InlineData("preset:example/wm:0.5", "watermark=text:a&watermark-opacity=50&watermark-size=own")]
+    [InlineData("preset:example/wm:0", "")]
+    public void Read_WithWatermarksInAPreset_AppliesOptionsFromLeftToRight(string options, string expected) =>
+        Assert.Equal(
+            TransformParser.Parse(expected).Value!.Transform.Watermark,
+            Read(options, "watermark=text:a&watermark-scale=5&watermark2=text:b")!.Watermark);
+
+    [Fact]
+    public void Read_WithAnImageAmongSeveralWatermarks_IsRejected() =>
+        Assert.Null(Read("preset:example", "watermark=upload&watermark2=upload"));
+
+    private static bool HasImageAmongWatermarks(Transform transform) =>
+        transform.HasImageWatermark() && transform.Watermark!.Next is not null;
 
     private static Transform? Read(string options, string preset)
     {

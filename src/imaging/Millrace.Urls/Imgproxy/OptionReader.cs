@@ -138,10 +138,15 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
     {
         var parsing = TransformParser.Parse(query);
         if (!parsing.IsSuccess) return new(parsing.Error.Parameter, parsing.Error.Value, parsing.Error.Allowed);
-        // An API watermark must be uploaded with the request, which is not possible with an image URL.
-        if (parsing.Value.Transform.Watermark is { } mark)
-            return new("watermark", mark.Source, "a preset without a watermark");
-        TransformPreset.Apply(parsing.Value.Transform, ref draft);
+        var transform = parsing.Value.Transform;
+        if (transform.Watermark is { } mark)
+        {
+            // An image URL uploads no file, so its only image watermark is the server's or that of watermark_url.
+            if (transform.HasImageWatermark() && mark is not { Source: Watermark.Upload, Next: null })
+                return new("watermark", mark.Source, "text watermarks, or 'upload' as the only watermark");
+            draft.Watermark.SetPreset(mark);
+        }
+        TransformPreset.Apply(transform with { Watermark = null }, ref draft);
         draft.NamesPosition |= parsing.Value.NamesPosition;
         return null;
     }

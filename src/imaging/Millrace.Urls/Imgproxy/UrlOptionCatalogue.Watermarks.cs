@@ -44,6 +44,7 @@ public static partial class UrlOptionCatalogue
     {
         var (position, x, y) = (Gravity.Center, 0d, 0d);
         if (!arguments.ReadNumber(ref draft.Watermark.Opacity, 0, 1)) return false;
+        draft.Watermark.Preset = null;
         var name = arguments.ReadNext();
         draft.Watermark.IsTiled = name is "re" or "ch";
         draft.Watermark.IsChessboard = name is "ch";

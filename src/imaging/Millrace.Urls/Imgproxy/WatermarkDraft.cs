@@ -30,11 +30,30 @@ internal struct WatermarkDraft()
     public string? Url;
     public string? Text;
 
+    /// <summary>
+    /// The watermarks of a preset in the form of a query, which can place them in ways that URL options cannot. Null
+    /// after a later <c>watermark</c> option.
+    /// </summary>
+    public Watermark? Preset;
+
+    private readonly int Degrees => ((Rotate % 360) + 360) % 360;
+
+    private readonly string Source => Text is null ? Watermark.Upload : Watermark.Text + Text;
+
+    /// <summary>Replaces the earlier options. Later options change the first of the preset's watermarks.</summary>
+    public void SetPreset(Watermark mark)
+    {
+        Preset = mark;
+        Text = mark.IsText ? mark.Source[Watermark.Text.Length..] : null;
+        (Width, Height, Rotate, Shadow) = (0, 0, mark.Rotate, mark.Shadow);
+    }
+
     /// <summary>Builds the watermark, or returns null if the effective opacity is 0.</summary>
     public readonly Watermark? Build()
     {
+        if (Preset is not null) return BuildFromPreset(Preset);
         var percent = decimal.Round((decimal)(Opacity * OpacityMax * 100), 2);
-        return percent == 0 ? null : new Watermark(Text is null ? Watermark.Upload : Watermark.Text + Text)
+        return percent == 0 ? null : new Watermark(Source)
         {
             OpacityPercent = percent,
             Gravity = IsTiled ? Gravity.Center : Position,
@@ -42,9 +61,23 @@ internal struct WatermarkDraft()
             Size = Scale > 0
                 ? new WatermarkSize(ToFraction(Scale), ToFraction(Scale))
                 : new WatermarkSize(new(Width), new(Height)),
-            Rotate = ((Rotate % 360) + 360) % 360,
+            Rotate = Degrees,
             Shadow = Shadow,
         };
+    }
+
+    private readonly Watermark? BuildFromPreset(Watermark preset)
+    {
+        var first = preset with { Source = Source, Rotate = Degrees, Shadow = Shadow };
+        if (Width + Height > 0) first = first with { Size = new WatermarkSize(new(Width), new(Height)) };
+        return Fade(first);
+    }
+
+    private readonly Watermark? Fade(Watermark? mark)
+    {
+        if (mark is null) return null;
+        var percent = decimal.Round(mark.OpacityPercent * (decimal)OpacityMax, 2);
+        return percent == 0 ? Fade(mark.Next) : mark with { OpacityPercent = percent, Next = Fade(mark.Next) };
     }
 
     private static Extent ToGap(Extent offset) => offset.Value > 0 ? offset : default;

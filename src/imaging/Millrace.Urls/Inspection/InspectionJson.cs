@@ -13,6 +13,10 @@ public sealed record SignUrlRequest
     [Description("Transform in the query syntax of POST /v1/images:convert, such as width=300&format=webp.")]
     public string? Transform { get; init; }
 
+    [Description("Comma-separated names of presets, which 'transform' overrides. The same as preset=NAMES in "
+        + "'transform'.")]
+    public string? Preset { get; init; }
+
     [Description("URL options, such as pr:thumb/q:70. They are applied after 'transform'.")]
     public string? Options { get; init; }
 

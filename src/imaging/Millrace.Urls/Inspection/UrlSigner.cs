@@ -57,8 +57,8 @@ public static class UrlSigner
     private static string? Check(SignUrlRequest request) => request switch
     {
         { Url: null, Source: null } => "Specify either 'source' or 'url'.",
-        { Url: not null } and not { Source: null, Transform: null, Options: null, ExpiresAt: null } =>
-            "'url' cannot be combined with 'source', 'transform', 'options' or 'expiresAt'.",
+        { Url: not null } and not { Source: null, Preset: null, Transform: null, Options: null, ExpiresAt: null } =>
+            "'url' cannot be combined with 'source', 'preset', 'transform', 'options' or 'expiresAt'.",
         { BaseUrl: { } text } when !IsBaseUrl(text) =>
             "'baseUrl' must be an HTTP or HTTPS URL without a query, such as https://img.example.com.",
         _ => null,
@@ -93,9 +93,21 @@ public static class UrlSigner
 
     private static string? AddTransform(SignUrlRequest request, ImageUrlRules rules, List<string> options)
     {
-        var parsing = TransformParser.Parse(request.Transform ?? "");
+        var query = request.Transform?.TrimStart('?') ?? "";
+        if (request.Preset is { } list)
+            query = $"{PresetParser.Parameter}={Uri.EscapeDataString(list)}&{query}".TrimEnd('&');
+        var parsing = PresetParser.Parse(query, rules.Presets);
         if (!parsing.IsSuccess) return parsing.Error.ToString();
+
+        // A URL that names its presets follows their changes. Overrides need the presets' values to be exact.
+        if (query.Split('&', '=') is [PresetParser.Parameter, var names])
+        {
+            options.Add((rules.OnlyPresets ? "" : "pr:") + Uri.UnescapeDataString(names).Replace(',', ':'));
+            return null;
+        }
         var (transform, namesPosition) = parsing.Value;
+        if (transform.HasImageWatermark() && !TransformParser.Parse(query).IsSuccess)
+            return "A preset with an image watermark cannot be combined with a transform. Use 'options' instead.";
         var isOriginal = new[] { request.Source, rules.BaseUrl }
             .Any(url => url?.StartsWith("original:", StringComparison.Ordinal) == true);
         var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, isOriginal && namesPosition);
@@ -103,7 +115,7 @@ public static class UrlSigner
         return written.Unsupported.Count == 0
             ? null
             : $"Image URLs have no option for these parameters: {string.Join(", ", written.Unsupported)}. Save the "
-                + "transform as a preset, and pass pr:NAME as 'options'.";
+                + "transform as a preset, and pass only its name as 'preset'.";
     }
 
     private static string? AddOptions(string text, ImageUrlRules rules, List<string> options)
