@@ -8,7 +8,7 @@ namespace Millrace.Victim.Caches;
 /// <summary>
 /// Writes to the image cache. "keep DIRECTORY FIRST" caches images from number FIRST upwards until the process is
 /// killed, and prints the number of each stored image. "full DIRECTORY" simulates a temporarily full disk and prints
-/// which images are cached.
+/// which images are cached. "memory DIRECTORY" runs <see cref="CacheFiller"/>.
 /// </summary>
 internal static class CacheVictim
 {
@@ -18,9 +18,12 @@ internal static class CacheVictim
         using var logs = LoggerFactory.Create(logging => logging.AddProvider(new EventIdLogger()));
         using var cache = new NumberedImageCache(
             NumberedImageCache.CreateOptions(arguments[1]), time, logs.CreateLogger<ImageCache>());
-        await (arguments[0] == "full"
-            ? FillAsync(cache, time)
-            : KeepAsync(cache, int.Parse(arguments[2], CultureInfo.InvariantCulture)));
+        await (arguments[0] switch
+        {
+            "full" => FillAsync(cache, time),
+            "memory" => CacheFiller.RunAsync(cache, arguments[1]),
+            _ => KeepAsync(cache, int.Parse(arguments[2], CultureInfo.InvariantCulture)),
+        });
     }
 
     private static Task KeepAsync(NumberedImageCache cache, int first) =>

@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Globalization;
+using Millrace.Core.Buffers;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Primitives.Files;
 
@@ -14,29 +14,33 @@ internal sealed class CacheDirectory
 {
     private const string TemporarySuffix = ".new";
 
+    // The index can use at most this fraction of the memory.
+    private static readonly long IndexBytesMax = ProcessMemory.AvailableBytes / 16;
+
     private readonly ImageCacheOptions _options;
     private readonly PurgeLog _purges;
     private readonly TimeProvider _time;
     private readonly string _path;
-    private readonly ConcurrentQueue<CacheFileInfo> _obsolete = new();
     private volatile bool _isLoaded;
     private long _stamp;
+
+    // While the index is loading, files that are older than this have no room in it.
+    private long _stampMin;
 
     public CacheDirectory(ImageCacheOptions options, PurgeLog purges, TimeProvider time)
     {
         (_options, _purges, _time) = (options, purges, time);
         _path = options.IsOn ? Path.GetFullPath(options.Folder) : "";
-        Index = new(_obsolete.Enqueue);
     }
 
     /// <summary>The files that can be served. <see cref="CleanUp"/> deletes the files of removed entries.</summary>
-    public CacheIndex<UInt128, CacheFileInfo> Index { get; }
+    public CacheFileIndex Index { get; } = new();
 
     /// <summary>Whether the index includes the files that earlier processes wrote.</summary>
     public bool IsLoaded => _isLoaded;
 
-    /// <summary>Whether any file of a removed entry has not been deleted yet.</summary>
-    public bool HasObsoleteFiles => !_obsolete.IsEmpty;
+    /// <summary>Whether entries have been evicted because the index had reached its share of the memory.</summary>
+    public bool IsLimitedByMemory { get; private set; }
 
     /// <summary>Whether other data has left less than <see cref="ImageCacheOptions.FreeBytesMin"/> free.</summary>
     public bool IsOutOfSpace { get; private set; }
@@ -60,11 +64,9 @@ internal sealed class CacheDirectory
         var file = new CacheFileInfo(_stamp, lease.Key, lease.Labels, header.Length + entry.Image.Bytes.Length);
         if (lease.IsRevoked || !TryMakeRoom(file.DiskBytes)) return;
         WriteAtomically(file, [header, entry.Image.Bytes]);
-        if (!_purges.TryCommit(lease, () => Add(file))) _obsolete.Enqueue(file);
+        if (!_purges.TryCommit(lease, () => Index.Set(file))) Index.AddObsolete(file);
         DeleteObsolete();
     }
-
-    private void Add(CacheFileInfo file) => Index.Set(file.Key, file, file.Labels, file.DiskBytes);
 
     // The cache shrinks when other data fills the disk.
     private bool TryMakeRoom(long bytes)
@@ -73,7 +75,8 @@ internal sealed class CacheDirectory
         Directory.CreateDirectory(_path);
         var available = Index.Bytes + new DriveInfo(_path).AvailableFreeSpace - _options.FreeBytesMin;
         var limit = Math.Min(_options.BytesMax, available) - bytes;
-        Index.Trim(limit);
+        IsLimitedByMemory |= Index.MemoryBytes > IndexBytesMax;
+        Index.Trim(limit, IndexBytesMax);
         DeleteObsolete();
         IsOutOfSpace = available < bytes;
         return limit >= 0;
@@ -102,16 +105,35 @@ internal sealed class CacheDirectory
         var root = Directory.CreateDirectory(_path);
         // Other directories, such as lost+found, belong to someone else and may be unreadable.
         var own = root.EnumerateDirectories().Where(each => each.Name.Length == 2 && each.Name.All(Uri.IsHexDigit));
-        var found = new List<CacheFileInfo>();
         foreach (var file in own.Append(root).SelectMany(directory => directory.EnumerateFiles()))
         {
             if (!file.Exists) continue;
-            if (CacheFileInfo.Parse(file.Name, file.Length) is { } stored) found.Add(stored);
+            if (CacheFileInfo.Parse(file.Name, file.Length) is { } stored) Load(stored);
             else if (IsTemporary(file.Name)) file.Delete();
         }
-        // If a crash left two files with the same key, the newer one replaces the older one.
-        foreach (var file in found.OrderBy(file => file.Stamp)) Add(file);
+        Index.SortByAge();
         _isLoaded = true;
+    }
+
+    private void Load(CacheFileInfo file)
+    {
+        var indexed = Index.Find(file.Key);
+        // An earlier attempt to load can have indexed the same file.
+        if (indexed?.Stamp == file.Stamp) return;
+        // If a crash left two files with the same key, the newer one stays.
+        if (file.Stamp < _stampMin || file.Stamp < indexed?.Stamp) Delete(file);
+        else Index.Set(file);
+        if (Index.MemoryBytes > IndexBytesMax) EvictOldest();
+    }
+
+    // Evicts an eighth of the entries at a time, because each call sorts them all.
+    private void EvictOldest()
+    {
+        IsLimitedByMemory = true;
+        Index.SortByAge();
+        Index.Trim(long.MaxValue, IndexBytesMax - (IndexBytesMax / 8));
+        _stampMin = Index.OldestStamp;
+        DeleteObsolete();
     }
 
     private static bool IsTemporary(string name) => name.EndsWith(TemporarySuffix, StringComparison.Ordinal)
@@ -119,20 +141,17 @@ internal sealed class CacheDirectory
 
     private string GetPath(CacheFileInfo file) => Path.Combine(_path, file.Path);
 
-    // If a deletion fails, the file stays in the queue for the next attempt.
-    private void DeleteObsolete()
+    private void DeleteObsolete() => Index.DeleteObsolete(Delete);
+
+    private void Delete(CacheFileInfo file)
     {
-        while (_obsolete.TryPeek(out var file))
+        try
         {
-            try
-            {
-                File.Delete(GetPath(file));
-            }
-            catch (DirectoryNotFoundException)
-            {
-                // Operators may empty the cache directory at any time.
-            }
-            _obsolete.TryDequeue(out _);
+            File.Delete(GetPath(file));
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // Operators may empty the cache directory at any time.
         }
     }
 }

@@ -15,12 +15,15 @@ internal sealed record CacheFileInfo(long Stamp, UInt128 Key, CacheLabels Labels
     private const int FixedLength = 5 * WordLength;
 
     /// <summary>The space that the file occupies on a typical file system.</summary>
-    public long DiskBytes => (Bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
+    public long DiskBytes => GetDiskBytes(Bytes);
 
     /// <summary>The path relative to the cache directory.</summary>
     public string Path => string.Create(CultureInfo.InvariantCulture,
         $"{(byte)Key:x2}/{Stamp:x16}{Key:x32}{Labels.Tenant:x16}{Labels.Source:x16}")
         + string.Concat(Labels.Tags.Select(tag => tag.ToString("x16", CultureInfo.InvariantCulture)));
+
+    /// <summary>Rounds the size of a file up to whole blocks.</summary>
+    public static long GetDiskBytes(long bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
 
     /// <summary>Parses a file name. Returns null if it is not the name of a cache file.</summary>
     public static CacheFileInfo? Parse(string name, long bytes)

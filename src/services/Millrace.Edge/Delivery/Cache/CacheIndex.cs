@@ -8,8 +8,7 @@ namespace Millrace.Edge.Delivery.Cache;
 /// entries to new ones, decrements their read counts, and removes the first entry whose count is already zero. Reads
 /// take no lock. Thread-safe.
 /// </summary>
-/// <param name="removed">Called for each value that is replaced, removed or evicted, while the lock is held.</param>
-internal sealed class CacheIndex<TKey, TValue>(Action<TValue>? removed = null)
+internal sealed class CacheIndex<TKey, TValue>
     where TKey : notnull
     where TValue : class
 {
@@ -113,7 +112,6 @@ internal sealed class CacheIndex<TKey, TValue>(Action<TValue>? removed = null)
         var keys = _bySource[item.Labels.Source];
         if (keys.Remove(item.Key) && keys.Count == 0) _bySource.Remove(item.Labels.Source);
         Interlocked.Add(ref _bytes, -item.Bytes);
-        removed?.Invoke(item.Value);
     }
 
     private sealed record Item(TKey Key, TValue Value, CacheLabels Labels, long Bytes)

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Buffers;
 using Millrace.Core.Directories;
 using Millrace.Edge.Delivery.PurgeState;
 
@@ -17,11 +18,11 @@ internal sealed partial class DiskImageCache : IDisposable
     // Purges share the write queue, and have a higher limit so that writes cannot crowd them out.
     private const int QueuedPurgesMax = 4 * QueuedWritesMax;
 
-    private const long ReadBytesMax = 256L << 20;
-    private const long PendingBytesMax = 64L << 20;
-
     // One entry can use at most this fraction of the cache.
     private const int LargestEntryDivisor = 16;
+
+    private static readonly long ReadBytesMax = ProcessMemory.Limit(256L << 20, divisor: 4);
+    private static readonly long PendingBytesMax = ProcessMemory.Limit(64L << 20, divisor: 8);
 
     private readonly ImageCacheOptions _options;
     private readonly TimeProvider _time;
@@ -35,6 +36,7 @@ internal sealed partial class DiskImageCache : IDisposable
     private readonly ByteBudget _readBytes = new(ReadBytesMax);
     private readonly ByteBudget _pendingBytes = new(PendingBytesMax);
     private bool _wasOutOfSpace;
+    private bool _wasLimitedByMemory;
 
     public DiskImageCache(ImageCacheOptions options, PurgeLog purges, TimeProvider time, ILogger log)
     {
@@ -48,12 +50,12 @@ internal sealed partial class DiskImageCache : IDisposable
 
     public long Bytes => _directory.Index.Bytes;
 
-    public IEnumerable<ulong> Tenants => _directory.Index.Tenants;
+    public IEnumerable<ulong> Tenants => _directory.Index.GetTenants();
 
     public bool ContainsSource(ulong source) => _directory.Index.ContainsSource(source);
 
     /// <summary>Protects an entry that was served from memory from eviction.</summary>
-    public void Touch(UInt128 key) => _directory.Index.Find(key);
+    public void Touch(UInt128 key) => _directory.Index.Touch(key);
 
     /// <summary>Returns the entry, which the caller must dispose, or null on a miss or a timeout.</summary>
     public async Task<CacheEntry?> FindAsync(UInt128 key)
@@ -107,23 +109,23 @@ internal sealed partial class DiskImageCache : IDisposable
     }
 
     /// <summary>Removes the matching entries, and waits until their files are deleted.</summary>
-    /// <returns>The keys of the removed entries, or null if their files may still exist.</returns>
-    public async Task<IReadOnlyList<UInt128>?> PurgeAsync(IPurgeFilter filter, TimeSpan timeout)
+    /// <param name="removed">Called with the key of each removed entry, on any thread.</param>
+    /// <returns>False if the files may still exist.</returns>
+    public async Task<bool> PurgeAsync(IPurgeFilter filter, Action<UInt128> removed, TimeSpan timeout)
     {
-        if (!_options.IsOn) return [];
+        if (!_options.IsOn) return true;
         var wasLoaded = _directory.IsLoaded;
-        var keys = _directory.Index.Purge(filter);
-        if (wasLoaded && keys.Count == 0 && !_directory.HasObsoleteFiles) return keys;
-        var isDone = await ModifyAsync(
+        _directory.Index.Purge(filter, removed);
+        if (wasLoaded && !_directory.Index.HasObsoleteFiles) return true;
+        return await ModifyAsync(
             () =>
             {
                 _directory.CleanUp();
                 if (wasLoaded) return;
-                keys = [.. keys, .. _directory.Index.Purge(filter)];
+                _directory.Index.Purge(filter, removed);
                 _directory.CleanUp();
             },
             timeout);
-        return isDone ? keys : null;
     }
 
     /// <summary>Waits until the index is loaded and all queued writes are complete. Returns false on failure.</summary>
@@ -180,7 +182,7 @@ internal sealed partial class DiskImageCache : IDisposable
                 or NotSupportedException)
         {
             LogInvalid(_log, file.Path, exception.Message);
-            _directory.Index.Remove(file.Key, file);
+            _directory.Index.Remove(file);
             ScheduleCleanUp();
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -204,6 +206,7 @@ internal sealed partial class DiskImageCache : IDisposable
             change();
             if (_writeBackoff.RecordSuccess()) LogWritable(_log, _options.Folder);
             ReportFreeSpace();
+            ReportMemoryLimit();
             return true;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -221,6 +224,13 @@ internal sealed partial class DiskImageCache : IDisposable
         _wasOutOfSpace = _directory.IsOutOfSpace;
         if (_wasOutOfSpace) LogOutOfSpace(_log, _options.Folder, _options.FreeBytesMin);
         else LogWritable(_log, _options.Folder);
+    }
+
+    private void ReportMemoryLimit()
+    {
+        if (_wasLimitedByMemory || !_directory.IsLimitedByMemory) return;
+        _wasLimitedByMemory = true;
+        LogLimitedByMemory(_log, _options.Folder, Bytes);
     }
 
     [LoggerMessage(3101, LogLevel.Warning, "Deleting the invalid cache file {Name}: {Reason}")]
@@ -247,4 +257,9 @@ internal sealed partial class DiskImageCache : IDisposable
         "The disk of the image cache in {Folder} has less than {FreeBytesMin} bytes free, so results are cached only "
         + "in memory and may be converted and billed repeatedly. Free some space or lower Pictures:Cache:FreeBytesMin")]
     private static partial void LogOutOfSpace(ILogger log, string folder, long freeBytesMin);
+
+    [LoggerMessage(3115, LogLevel.Information,
+        "The image cache in {Folder} evicts images at about {Bytes} bytes, because its index may use only a sixteenth "
+        + "of the memory. To cache more images, give the process more memory")]
+    private static partial void LogLimitedByMemory(ILogger log, string folder, long bytes);
 }

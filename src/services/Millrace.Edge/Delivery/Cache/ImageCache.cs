@@ -127,12 +127,19 @@ internal sealed class ImageCache : IDisposable
     private async Task<int?> PurgeLocalAsync(IPurgeFilter filter, TimeSpan timeout)
     {
         _purges.Add(filter);
-        var inMemory = PurgeMemory(filter);
-        var onDisk = await _disk.PurgeAsync(filter, timeout);
+        var onlyInMemory = PurgeMemory(filter).ToHashSet();
+        var onDisk = 0;
+        var isDeleted = await _disk.PurgeAsync(filter, CountOnDisk, timeout);
         // Work that started during the purge may have read an entry before it was removed, and copied it to memory.
         _purges.Add(filter);
         PurgeMemory(filter);
-        return onDisk?.Union(inMemory).Count();
+        return isDeleted ? onDisk + onlyInMemory.Count : null;
+
+        void CountOnDisk(UInt128 key)
+        {
+            onDisk++;
+            onlyInMemory.Remove(key);
+        }
     }
 
     private IReadOnlyList<UInt128> PurgeMemory(IPurgeFilter filter)

@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Buffers;
 using Millrace.Core.Objects;
 
 namespace Millrace.Edge.Delivery.Cache;
@@ -18,7 +19,8 @@ public sealed record ImageCacheOptions
     public string Folder { get; init; } = "";
 
     /// <summary>
-    /// Maximum size of the disk cache, in bytes. 0 disables the disk cache. Range: 0 to 1 PiB. Default: 4 GiB.
+    /// Maximum size of the disk cache, in bytes. The cache also holds at most about 500 images per MiB of a container's
+    /// memory. 0 disables the disk cache. Range: 0 to 1 PiB. Default: 4 GiB.
     /// </summary>
     [Range(0, 1L << 50)] public long BytesMax { get; init; } = 4L << 30;
 
@@ -29,8 +31,7 @@ public sealed record ImageCacheOptions
     /// is less.
     /// </summary>
     [Range(0, 1L << 40)]
-    public long MemoryBytesMax { get; init; } =
-        Math.Min(64L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
+    public long MemoryBytesMax { get; init; } = ProcessMemory.Limit(64L << 20, divisor: 16);
 
     /// <summary>
     /// Minimum free disk space, in bytes. Cache entries are evicted when free space falls below this value. Range: 0 to
