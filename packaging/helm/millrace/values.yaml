@@ -70,8 +70,9 @@ httpRoute:
   # With a Gateway, such as [{ name: public, namespace: gateways }], HTTPRoutes for the hosts above replace the Ingress.
   parentRefs: []
   annotations: {}
-  # The request timeout. Set it to "" if your Gateway does not support timeouts.
-  timeout: 120s
+  # The time limit for a whole request. 0s means none, because a slow upload can take many minutes and the edges end
+  # stalled ones. Set it to "" if your Gateway does not support timeouts.
+  timeout: 0s
 
 single:
   storage: 20Gi

@@ -21,7 +21,7 @@ spec:
       # A Gateway can pass these headers on from the client, and Millrace would trust them.
       filters: [{ type: RequestHeaderModifier, requestHeaderModifier: { remove: [X-Forwarded-Host, X-Forwarded-Prefix] } }]
       backendRefs: [{ name: {{ .service }}, port: {{ .port }} }]
-      {{- with dig "timeout" "120s" $.Values.httpRoute }}
+      {{- with dig "timeout" "0s" $.Values.httpRoute }}
       timeouts: { request: {{ quote . }} }
       {{- end }}
 {{- end }}
