@@ -15,7 +15,7 @@ public sealed record TrashEntry
     /// <summary>When the original was deleted or replaced.</summary>
     public DateTimeOffset DeletedAt { get; init; }
 
-    /// <summary>When the entry expires. A full trash drops it sooner.</summary>
+    /// <summary>When the entry expires.</summary>
     public DateTimeOffset ExpiresAt { get; init; }
 }
 
@@ -47,7 +47,6 @@ public sealed record RestoreResult(long Restored, IReadOnlyList<SkippedEntry> Sk
 /// <param name="Id">The ID of the entry.</param>
 /// <param name="Path">The entry's path, or null if the API key cannot read originals.</param>
 /// <param name="Code">
-/// The error code, such as <c>precondition-failed</c> if another file has the path, or <c>trash-entry-evicted</c> if a
-/// full trash has dropped the file.
+/// The error code, such as <c>precondition-failed</c> if another file has the path.
 /// </param>
 public sealed record SkippedEntry(string Id, string? Path, string Code);

@@ -12,7 +12,7 @@ public sealed record UploadUrlOptions
     /// <summary>Whether the upload may replace an existing original. Default: true.</summary>
     public bool Overwrite { get; init; } = true;
 
-    /// <summary>Whether the URL accepts only one upload. Default: false.</summary>
+    /// <summary>Whether the URL accepts only one file. Default: true.</summary>
     public bool? SingleUse { get; init; }
 
     /// <summary>The allowed formats, such as <c>jpeg</c>. Default: all formats.</summary>

@@ -56,7 +56,7 @@ export interface UploadUrlOptions extends RequestOptions {
   bytesMax?: number | undefined;
   /** Whether the upload may replace an existing original. Default: true. */
   overwrite?: boolean | undefined;
-  /** Whether the URL accepts only one upload. Default: false. */
+  /** Whether the URL accepts only one file. Default: true. */
   singleUse?: boolean | undefined;
   /** The allowed formats, such as `jpeg`. Default: all formats. */
   formats?: readonly string[] | undefined;

@@ -15,7 +15,7 @@ export interface TrashEntry {
   original: Original;
   /** When the original was deleted or replaced. */
   deletedAt: string;
-  /** When the entry expires. A full trash drops it sooner. */
+  /** When the entry expires. */
   expiresAt: string;
 }
 
@@ -55,10 +55,7 @@ export interface SkippedEntry {
   id: string;
   /** The entry's path, or null if the API key cannot read originals. */
   path?: string | null;
-  /**
-   * The error code, such as `precondition-failed` if another file has the path, or `trash-entry-evicted` if a full
-   * trash has dropped the file.
-   */
+  /** The error code, such as `precondition-failed` if another file has the path. */
   code: string;
 }
 

@@ -25,9 +25,6 @@ internal sealed class CommitDraft(string tenant, IndexCommit basis, DateTimeOffs
     /// <summary>Files in <see cref="Garbage"/> that can be deleted as soon as the commit is stored.</summary>
     public List<ObjectKey> Released { get; } = [];
 
-    /// <summary>The evictions to report when the commit is stored.</summary>
-    public List<TrashEviction> Evictions { get; } = [];
-
     /// <inheritdoc cref="IndexCommit.Garbage"/>
     public IReadOnlyList<string> Garbage => _garbage;
 

@@ -3,8 +3,7 @@ using Millrace.Core.Objects;
 namespace Millrace.Originals;
 
 /// <summary>
-/// A limit on a tenant's trash, and separately on its garbage: the files that have left the trash or bypassed it, and
-/// outdated parts of the index.
+/// A limit on a tenant's garbage: the files that have left the trash or bypassed it, and outdated parts of the index.
 /// </summary>
 /// <param name="BytesMax">The limit, or null for the store's default. A tenant's stored bytes raise it.</param>
 /// <param name="Grace">The time for which readers can still use an outdated commit.</param>
@@ -14,13 +13,11 @@ public sealed record GarbageLimit(long? BytesMax, TimeSpan Grace)
 
     private const long LowSpaceBytes = 64L << 20;
 
-    /// <summary>Returns the number of bytes to delete before a store is no longer low on space.</summary>
-    internal static long GetShortfall(IObjectStore store) => Math.Max(0, LowSpaceBytes - store.FreeBytes ?? 0);
+    internal static bool IsLowOnSpace(IObjectStore store) => store.FreeBytes < LowSpaceBytes;
 }
 
 /// <summary>Deletes garbage ahead of the sweep, so that one tenant cannot fill the store. Thread-safe.</summary>
-internal sealed class GarbageLimiter(
-    IObjectStore store, CommitLog log, OriginalSweep sweep, OriginalTrash trash, TimeProvider time)
+internal sealed class GarbageLimiter(IObjectStore store, CommitLog log, OriginalSweep sweep, TimeProvider time)
 {
     // Small steps spread the work over many uploads.
     private const int CommitsPerStep = 16;
@@ -32,7 +29,7 @@ internal sealed class GarbageLimiter(
     private readonly Dictionary<(string Tenant, string Path), long> _uploading = [];
     private readonly Dictionary<string, Task<int>> _steps = new(StringComparer.Ordinal);
 
-    public bool IsLowOnSpace => GarbageLimit.GetShortfall(store) > 0;
+    public bool IsLowOnSpace => GarbageLimit.IsLowOnSpace(store);
 
     /// <summary>Changes the size of the uploads in flight for a path, and returns its previous value.</summary>
     public long AddUploading(string tenant, string path, long bytes)
@@ -47,13 +44,10 @@ internal sealed class GarbageLimiter(
 
     /// <summary>Deletes garbage until the rest is within the limit. Returns false if too much is in use.</summary>
     /// <param name="uploading">The size of the uploads in flight that will become garbage.</param>
-    /// <param name="mayEvict">Whether the write may evict files from the trash if space is low.</param>
-    public async Task<bool> TryMakeRoomAsync(
-        string tenant, IndexCommit latest, long uploading, GarbageLimit limit, bool mayEvict)
+    public async Task<bool> TryMakeRoomAsync(string tenant, IndexCommit latest, long uploading, GarbageLimit limit)
     {
         if (limit.BytesMax is null && store.FreeBytes is null) return true;
         if (IsLowOnSpace) await ReleaseAllAsync(tenant, limit.Grace);
-        if (mayEvict) await trash.FreeSpaceAsync(tenant, limit, CancellationToken.None);
         var bytesMax = Math.Max(limit.BytesMax ?? GarbageLimit.BytesDefault, latest.Bytes);
         var required = latest.GarbageBytes + uploading - bytesMax;
         if (required <= 0 || await TryCollectAsync(tenant, required, limit.Grace)) return true;

@@ -22,7 +22,11 @@ internal sealed record IndexCommit(
     /// <summary>The state of a tenant that has never stored an original.</summary>
     public static IndexCommit None { get; } = new(0, default, default, IndexNode.Empty, 0, default, null, []);
 
+    /// <summary>The size of the originals.</summary>
     [JsonIgnore] public long Bytes => Today.Closing;
+
+    /// <inheritdoc cref="StorageSize.StoredBytes"/>
+    [JsonIgnore] public long StoredBytes => Today.Closing + Today.ClosingExcess;
 }
 
 /// <summary>An immutable node of a B+ tree. A leaf has only originals, and any other node has only children.</summary>

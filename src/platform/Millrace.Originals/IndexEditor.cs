@@ -11,11 +11,9 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     private long _peak = draft.Basis.Bytes;
     private long _count = draft.Basis.Count;
     private bool _isCleared;
+    private TrashEditor? _trash;
 
     public CommitDraft Draft => draft;
-
-    /// <summary>The editor of the trash, or null if this commit has not needed it.</summary>
-    public TrashEditor? Trash { get; private set; }
 
     public bool HasChanges => _isCleared || draft.Garbage.Count > 0;
 
@@ -25,11 +23,21 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     /// <summary>The history that <see cref="BuildAsync"/> has named, or null if it is unchanged.</summary>
     public StoredBytesDay[]? NewHistory { get; private set; }
 
+    /// <summary>Returns the result that a change would have.</summary>
+    public async Task<WriteResult> EvaluateAsync(OriginalChange change, CancellationToken cancellationToken)
+    {
+        var current = await _live.FindAsync(change.Path, cancellationToken);
+        var status = change.Conditions.Evaluate(current, change.Original);
+        if (status == WriteStatus.Written && change.Original is not null)
+            status = await CheckLimitsAsync(change, current, cancellationToken);
+        return new(status, current, status == WriteStatus.Written ? change.Original : current);
+    }
+
     /// <summary>Applies a change if its conditions are met.</summary>
     public async Task<WriteResult> ApplyAsync(OriginalChange change, CancellationToken cancellationToken)
     {
-        var current = await _live.FindAsync(change.Path, cancellationToken);
-        var result = change.Evaluate(current, _bytes);
+        var result = await EvaluateAsync(change, cancellationToken);
+        var current = result.Before;
         if (result.Status != WriteStatus.Written) return result;
         if (change.MovedFrom is { } source)
         {
@@ -55,7 +63,7 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     public async Task<WriteResult> SetFocalPointAsync(
         Guid id, string path, FocalPoint? point, WriteConditions conditions, CancellationToken cancellationToken)
     {
-        var result = conditions.EvaluateFocalPoint(await _live.FindAsync(path, cancellationToken), point, _bytes);
+        var result = conditions.EvaluateFocalPoint(await _live.FindAsync(path, cancellationToken), point);
         if (result.Status != WriteStatus.Written) return result;
         await _live.SetAsync(path, result.After, cancellationToken);
         Acknowledge(id, null);
@@ -72,17 +80,9 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
 
     public async ValueTask<TrashEditor> OpenTrashAsync(CancellationToken cancellationToken)
     {
-        if (Trash is not null) return Trash;
+        if (_trash is not null) return _trash;
         var state = await trashIndex.ReadAsync(draft.Tenant, draft.Basis, cancellationToken);
-        return Trash = new(draft, tree, state, _live);
-    }
-
-    /// <summary>Evicts files from the trash until the rest is within its bounds.</summary>
-    public async Task TrimTrashAsync(GarbageLimit limit, CancellationToken cancellationToken)
-    {
-        var trash = await OpenTrashAsync(cancellationToken);
-        var bound = await trashIndex.Bounds.GetAsync(draft, trash, limit, (_bytes, _peak), cancellationToken);
-        await trash.EvictAsync(bound, trashIndex.GetReleaseAge(limit), cancellationToken);
+        return _trash = new(draft, tree, state, _live, new(log, draft.Tenant, draft.Basis, state, draft.Now));
     }
 
     /// <summary>Removes all originals and the trash. The caller must delete their objects.</summary>
@@ -92,11 +92,13 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     public async ValueTask<(IndexCommit Commit, TrashState? Trash)> BuildAsync(CancellationToken cancellationToken)
     {
         var basis = draft.Basis;
-        var (today, history) = await BuildHistoryAsync(cancellationToken);
+        var editor = _isCleared ? null : await OpenTrashAsync(cancellationToken);
+        var excess = editor is null ? 0 : (await MeasureAsync(_bytes, editor.Bytes, cancellationToken)).ExcessBytes;
+        var (today, history) = await BuildHistoryAsync(excess, cancellationToken);
 
-        // The first commit stores the empty trash, whose period distinguishes the tenant from those of release 0.4.
-        var hasNewTrash = !_isCleared && (basis.Number == 0 || Trash is { HasChanges: true });
-        var trash = hasNewTrash ? (await OpenTrashAsync(cancellationToken)).Build() : null;
+        // A commit without the trash's name makes every reader search for the trash.
+        var needsName = basis.Trash is null;
+        var trash = editor is not null && (editor.HasChanges || needsName) ? editor.Build() : null;
         var commit = new IndexCommit(
             basis.Number + 1, draft.Id, draft.Now, _live.Root, _count, today, history, draft.Garbage,
             draft.GarbageBytes, _isCleared ? TrashState.None.Name : trash?.Name ?? basis.Trash);
@@ -104,10 +106,11 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     }
 
     private async ValueTask<(StoredBytesDay Today, string? History)> BuildHistoryAsync(
-        CancellationToken cancellationToken)
+        long excess, CancellationToken cancellationToken)
     {
         var basis = draft.Basis;
-        var write = new StoredBytesDay(DateOnly.FromDateTime(draft.Now.UtcDateTime), _peak, _bytes);
+        var write = new StoredBytesDay(DateOnly.FromDateTime(draft.Now.UtcDateTime), _peak, _bytes)
+            .WithTrash(Math.Max(basis.StoredBytes, _bytes + excess), excess);
         if (basis.Number == 0) return (write, null);
         if (StoredBytesHistory.Continues(basis.Today, write))
             return (StoredBytesHistory.Merge(basis.Today, write), basis.History);
@@ -117,30 +120,41 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         return (days[^1], draft.CreateName());
     }
 
+    private async Task<WriteStatus> CheckLimitsAsync(
+        OriginalChange change, StoredOriginal? current, CancellationToken cancellationToken)
+    {
+        if (change.Conditions is { StoredBytesMax: null, TrashBytesMax: null }) return WriteStatus.Written;
+        var trash = await OpenTrashAsync(cancellationToken);
+        var added = change.Original!.Bytes;
+        var removed = (current?.Bytes ?? 0) + (change.MovedFrom?.Bytes ?? 0);
+        var trashed = current is not null && change.Trashes(current, trash.Keep) ? current.Bytes : 0;
+        var restored = change.IsRestore ? added : 0;
+        var before = await MeasureAsync(_bytes, trash.Bytes, cancellationToken);
+        var after = await MeasureAsync(_bytes + added - removed, trash.Bytes + trashed - restored, cancellationToken);
+        return change.Conditions.CheckLimits(before, after, change.IsRestore);
+    }
+
+    private async ValueTask<StorageSize> MeasureAsync(long live, long trashed, CancellationToken cancellationToken)
+    {
+        var allowance = (await OpenTrashAsync(cancellationToken)).Allowance;
+        return new(live, trashed, await allowance.GetExcessAsync(trashed, Math.Max(_peak, live), cancellationToken));
+    }
+
     private async Task UpdateTrashAsync(
         OriginalChange change, StoredOriginal? previous, CancellationToken cancellationToken)
     {
+        var trash = await OpenTrashAsync(cancellationToken);
         if (change.Original?.RestoredFrom is { } id)
         {
-            var releaseAge = trashIndex.GetReleaseAge(change.Conditions.Garbage);
-            await (await OpenTrashAsync(cancellationToken)).RemoveAsync(id, releaseAge, cancellationToken);
+            // A reader of an outdated commit can still need the file of a recent entry.
+            var limit = change.Conditions.Garbage;
+            var isUnused = draft.Now - TrashedOriginal.GetTime(id) >= limit?.Grace;
+            await trash.RemoveAsync(id, isUnused && trashIndex.CanRelease(limit), cancellationToken);
         }
-        if (previous is not null) await RetireAsync(change, previous, cancellationToken);
-    }
-
-    private async Task RetireAsync(OriginalChange change, StoredOriginal previous, CancellationToken cancellationToken)
-    {
-        var isKept = change.Conditions.UsesTrash && previous.Sha256 != change.Original?.Sha256
-            && (await OpenTrashAsync(cancellationToken)).Keep > TimeSpan.Zero;
-        if (!isKept)
-        {
-            Discard(previous);
-            return;
-        }
-        await Trash!.AddAsync(previous, isReplaced: change.Original is not null, cancellationToken);
-
-        // A restore only exchanges two files, so it need not evict others.
-        if (change is { IsRestore: false, Conditions.Garbage: { } limit }) Trash.Limit = limit;
+        if (previous is null) return;
+        var isReplaced = change.Original is not null;
+        if (change.Trashes(previous, trash.Keep)) await trash.AddAsync(previous, isReplaced, cancellationToken);
+        else Discard(previous);
     }
 
     private Task SetAsync(
@@ -164,8 +178,9 @@ internal sealed record OriginalChange(
 {
     public bool IsRestore => Original?.RestoredFrom is not null;
 
-    /// <summary>The size of the file if it is a copy whose source the change discards, and otherwise 0.</summary>
-    public long CopiedBytes => IsRestore || MovedFrom is not null ? Original!.Bytes : 0;
+    /// <summary>Returns whether the change moves the original at its path to a trash with the given period.</summary>
+    public bool Trashes(StoredOriginal current, TimeSpan keep) =>
+        Conditions.UsesTrash && keep > TimeSpan.Zero && current.Sha256 != Original?.Sha256;
 
     /// <summary>Returns the new original, which inherits the focal point of identical bytes.</summary>
     public StoredOriginal? GetSuccessor(StoredOriginal? current)
@@ -175,9 +190,4 @@ internal sealed record OriginalChange(
         // The point in the trash is older than the current one.
         return IsRestore || Original.FocalPoint is null ? Original.WithFocalPoint(point) : Original;
     }
-
-    // A move does not increase the stored bytes, so it is allowed above the limit.
-    public WriteResult Evaluate(StoredOriginal? current, long storedBytes) =>
-        (MovedFrom is null ? Conditions : Conditions with { StoredBytesMax = null })
-            .Evaluate(current, Original, storedBytes);
 }

@@ -5,8 +5,7 @@ namespace Millrace.Originals;
 
 /// <summary>Stores commits, and starts again whenever another server commits first. Thread-safe.</summary>
 internal sealed class IndexWriter(
-    IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TrashIndex trash, TimeProvider time,
-    TrashEvictionHandler? onEvicted = null)
+    IObjectStore store, CommitLog log, LatestCommits latest, IndexTree tree, TrashIndex trash, TimeProvider time)
 {
     /// <summary>The age beyond which an upload is not committed, because the sweep may delete its file.</summary>
     public static readonly TimeSpan UploadAgeMax = TimeSpan.FromMinutes(15);
@@ -14,6 +13,9 @@ internal sealed class IndexWriter(
     private const int AttemptsMax = 500;
     private const int ConcurrentWritesMax = 16;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+
+    public IndexEditor CreateEditor(string tenant, IndexCommit basis) =>
+        new(new(tenant, basis, time.GetUtcNow()), log, tree, trash);
 
     /// <summary>Stores a commit without originals. The caller must delete the objects of the earlier commits.</summary>
     public Task<IndexCommit> ClearAsync(string tenant) => CommitAsync(tenant, (editor, _) =>
@@ -32,10 +34,9 @@ internal sealed class IndexWriter(
             for (var attempt = 0; attempt < AttemptsMax; attempt++)
             {
                 var basis = await latest.ReadAsync(tenant, timeout.Token);
-                var editor = new IndexEditor(new(tenant, basis, time.GetUtcNow()), log, tree, trash);
+                var editor = CreateEditor(tenant, basis);
                 await edit(editor, timeout.Token);
                 if (!editor.HasChanges) return basis;
-                if (editor.Trash?.Limit is { } limit) await editor.TrimTrashAsync(limit, timeout.Token);
                 if (await TryStoreAsync(tenant, basis, editor, timeout.Token) is { } commit) return commit;
             }
         }
@@ -72,7 +73,6 @@ internal sealed class IndexWriter(
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, $"An upload of {tenant} took too long.");
         if (!await log.TryAppendAsync(tenant, commit, cancellationToken)) return null;
         latest.Record(tenant, commit, started);
-        foreach (var eviction in editor.Draft.Evictions) onEvicted?.Invoke(eviction);
         await ReleaseAsync(editor.Draft.Released);
         return commit;
     }

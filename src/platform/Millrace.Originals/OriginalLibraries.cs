@@ -7,11 +7,10 @@ namespace Millrace.Originals;
 /// <summary>Selects the store that contains a tenant's originals. Thread-safe.</summary>
 /// <param name="store">The region's own object store.</param>
 /// <param name="shared">The store that regions share, or null if there is none.</param>
-public sealed class OriginalLibraries(
-    IObjectStore store, TimeProvider time, SharedOriginalsStore? shared = null, TrashEvictionHandler? onEvicted = null)
+public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, SharedOriginalsStore? shared = null)
 {
-    private readonly OriginalLibrary _own = new(store, time, onEvicted);
-    private readonly OriginalLibrary? _shared = shared is null ? null : new(shared.Store, time, onEvicted);
+    private readonly OriginalLibrary _own = new(store, time);
+    private readonly OriginalLibrary? _shared = shared is null ? null : new(shared.Store, time);
 
     /// <summary>The region's own library, followed by the shared library if there is one.</summary>
     public IReadOnlyList<OriginalLibrary> All => _shared is null ? [_own] : [_own, _shared];

@@ -20,19 +20,18 @@ public sealed class OriginalLibrary
     private readonly LatestCommits _latest;
     private readonly ChangeBatcher _batcher;
     private readonly GarbageLimiter _garbage;
-    private readonly TrashBounds _bounds;
+    private readonly IndexWriter _writer;
 
-    public OriginalLibrary(IObjectStore store, TimeProvider time, TrashEvictionHandler? onEvicted = null)
+    public OriginalLibrary(IObjectStore store, TimeProvider time)
     {
         var log = new CommitLog(store);
         (Store, _time, _tree, _latest) = (store, time, new(store), new(log, time));
         var trash = new TrashIndex(store, log, _tree);
-        var writer = new IndexWriter(store, log, _latest, _tree, trash, time, onEvicted);
-        _batcher = new(writer, time);
-        Trash = new(store, _latest, trash, _batcher, time);
-        Sweep = new(store, log, _tree, writer, Trash, time);
-        _garbage = new(store, log, Sweep, Trash, time);
-        _bounds = trash.Bounds;
+        _writer = new(store, log, _latest, _tree, trash, time);
+        _batcher = new(_writer, time);
+        Trash = new(store, log, _latest, trash, _batcher, time);
+        Sweep = new(store, log, _tree, _writer, Trash, time);
+        _garbage = new(store, log, Sweep, time);
     }
 
     public IObjectStore Store { get; }
@@ -110,10 +109,12 @@ public sealed class OriginalLibrary
         == original.Bytes;
 
     /// <summary>Returns a page of a tenant's originals.</summary>
-    public async Task<OriginalPage> ListAsync(
-        string tenant, OriginalQuery query, CancellationToken cancellationToken) =>
-        await new OriginalListing(_tree, tenant, await _latest.ReadAsync(tenant, cancellationToken), query)
-            .ReadAsync(cancellationToken);
+    public async Task<OriginalPage> ListAsync(string tenant, OriginalQuery query, CancellationToken cancellationToken)
+    {
+        var commit = await _latest.ReadAsync(tenant, cancellationToken);
+        var page = await new OriginalListing(_tree, tenant, commit, query).ReadAsync(cancellationToken);
+        return page with { StoredBytes = commit.StoredBytes };
+    }
 
     /// <summary>Lists all of a tenant's originals. Each page comes from the latest commit.</summary>
     public async IAsyncEnumerable<StoredOriginal> ListAllAsync(
@@ -136,7 +137,6 @@ public sealed class OriginalLibrary
         var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
         var change = new OriginalChange(original.Version, upload.Path, original, conditions, upload.MovedFrom);
         var uploading = _garbage.AddUploading(tenant, upload.Path, original.Bytes);
-        _bounds.AddCopying(change.CopiedBytes);
         try
         {
             var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
@@ -144,7 +144,7 @@ public sealed class OriginalLibrary
             if (await IsStoredAsync(tenant, change, expected.Before, cancellationToken))
                 return expected with { Status = WriteStatus.Repeated, After = expected.Before };
             var hasRoom = conditions.Garbage is not { } limit
-                || await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit, mayEvict: !change.IsRestore);
+                || await _garbage.TryMakeRoomAsync(tenant, commit, uploading, limit);
 
             // A fast import exceeds the limit with its index alone, but only by a few seconds' worth.
             if (!hasRoom && ((expected.Before ?? upload.MovedFrom) is not null || uploading > 0))
@@ -154,11 +154,10 @@ public sealed class OriginalLibrary
         finally
         {
             _garbage.AddUploading(tenant, upload.Path, -original.Bytes);
-            _bounds.AddCopying(-change.CopiedBytes);
         }
     }
 
-    /// <summary>Deletes an original. Its file remains for some time, unless space is low.</summary>
+    /// <summary>Deletes an original. No limit prevents this.</summary>
     public async Task<WriteResult> DeleteAsync(
         string tenant, string path, WriteConditions conditions, CancellationToken cancellationToken)
     {
@@ -167,8 +166,7 @@ public sealed class OriginalLibrary
         if (expected.Status != WriteStatus.Written) return expected;
 
         // A deletion is allowed even if the garbage stays above the limit.
-        if (conditions.Garbage is { } limit)
-            _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit, mayEvict: true);
+        if (conditions.Garbage is { } limit) _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit);
         var result = await WriteAsync(tenant, change, default, cancellationToken);
         if (IsLowOnSpace) await ReleaseGarbageAsync(tenant);
         return result;
@@ -180,10 +178,9 @@ public sealed class OriginalLibrary
     {
         var commit = await _latest.ReadAsync(tenant, cancellationToken);
         var current = await _tree.FindAsync(tenant, commit.Root, path, cancellationToken);
-        var expected = conditions.EvaluateFocalPoint(current, point, commit.Bytes);
+        var expected = conditions.EvaluateFocalPoint(current, point);
         if (expected.Status != WriteStatus.Written) return expected;
-        if (conditions.Garbage is { } limit)
-            _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit, mayEvict: false);
+        if (conditions.Garbage is { } limit) _ = await _garbage.TryMakeRoomAsync(tenant, commit, 0, limit);
 
         // The announcement leads the sweep to the nodes that the commit replaces.
         var id = Guid.CreateVersion7(_time.GetUtcNow());
@@ -216,8 +213,7 @@ public sealed class OriginalLibrary
         if (!IdentityNames.IsValid(tenant)) throw new ArgumentException("The tenant ID is invalid.", nameof(tenant));
         if (OriginalPath.Check(change.Path) is { } reason) throw new ArgumentException(reason, nameof(change));
         var commit = await _latest.ReadAsync(tenant, cancellationToken);
-        var current = await _tree.FindAsync(tenant, commit.Root, change.Path, cancellationToken);
-        return (commit, change.Evaluate(current, commit.Bytes));
+        return (commit, await _writer.CreateEditor(tenant, commit).EvaluateAsync(change, cancellationToken));
     }
 
     private async Task<WriteResult> WriteAsync(
@@ -236,13 +232,8 @@ public sealed class OriginalLibrary
             await Store.DeleteAsync(announcement, cancellationToken);
             throw;
         }
-        var (result, editor) = await _batcher
-            .WriteAsync(tenant, async (editor, canceled) => (await editor.ApplyAsync(change, canceled), editor))
+        var result = await _batcher.WriteAsync(tenant, (editor, canceled) => editor.ApplyAsync(change, canceled))
             .WaitAsync(cancellationToken);
-
-        // A large file can displace more entries than one commit removes.
-        if (editor.Trash is { Removed: >= TrashEditor.RemovalsMax, Limit: { } limit })
-            await Trash.TrimAsync(tenant, limit, cancellationToken);
         if (result.Status == WriteStatus.Written || result.After?.Version == change.Id) return result;
 
         // No commit lists the objects of a write that lost a race, so they would not count as garbage.

@@ -4,7 +4,7 @@ namespace Millrace.Originals;
 
 /// <summary>
 /// Restores entries of the trash. A file is verified and stored as a new version, so that no cleanup of the trash can
-/// delete the file of a live original. A restore never evicts other entries. Thread-safe.
+/// delete the file of a live original. Thread-safe.
 /// </summary>
 public sealed class OriginalRestorer(OriginalLibrary library)
 {
@@ -19,7 +19,7 @@ public sealed class OriginalRestorer(OriginalLibrary library)
         // A path that has the same file again, for example after an import, is not a conflict.
         var current = await library.FindAsync(tenant, path, cancellationToken);
         if (!overwrite && current is not null && current.Sha256 != entry.Original.Sha256)
-            return new(WriteStatus.PreconditionFailed, current, current, 0);
+            return new(WriteStatus.PreconditionFailed, current, current);
         byte[] content;
         try
         {
@@ -27,7 +27,7 @@ public sealed class OriginalRestorer(OriginalLibrary library)
         }
         catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
         {
-            return new(WriteStatus.Damaged, current, current, 0);
+            return new(WriteStatus.Damaged, current, current);
         }
         var upload = OriginalUpload.From(entry.Original, path, content) with { RestoredFrom = entry.Id };
         var conditions = overwrite ? limits : RequireUnchanged(limits, current);
@@ -35,7 +35,7 @@ public sealed class OriginalRestorer(OriginalLibrary library)
             tenant, upload, conditions with { RewritesIdentical = true }, CancellationToken.None);
     }
 
-    /// <summary>Returns whether a restore of a query's entries has needed one that was evicted.</summary>
+    /// <summary>Returns whether a restore of a query's entries has needed one that release 0.6 evicted.</summary>
     /// <remarks>Call this after the entries that precede the evicted one have been restored.</remarks>
     public async Task<bool> IsMissingAsync(
         string tenant, TrashQuery query, TrashedOriginal evicted, CancellationToken cancellationToken)

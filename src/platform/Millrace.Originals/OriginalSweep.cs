@@ -54,7 +54,7 @@ public sealed class OriginalSweep
             .GroupBy(marker => marker.Tenant).ToListAsync(cancellationToken);
         var failure = await VisitAsync(tenants, Limit(cancellationToken), async (markers, _) =>
         {
-            await _trash.ExpireAsync(markers.Key, now, cancellationToken);
+            await _trash.ExpireAsync(markers.Key, now, limit: null, cancellationToken);
 
             // An older release deletes states without their markers.
             foreach (var marker in markers)
@@ -66,24 +66,17 @@ public sealed class OriginalSweep
         if (failure is not null) throw failure;
     }
 
-    /// <summary>While space is low, deletes garbage, and then evicts files from the trashes.</summary>
+    /// <summary>While space is low, deletes the garbage that no reader needs.</summary>
     public async Task FreeSpaceAsync(GarbageLimit limit, CancellationToken cancellationToken)
     {
-        if (GarbageLimit.GetShortfall(_store) == 0) return;
+        if (!GarbageLimit.IsLowOnSpace(_store)) return;
         var now = await ReadClockAsync(cancellationToken);
         var tenants = await ListTenantsAsync(cancellationToken).ToListAsync(cancellationToken);
-        var collectionFailure = await VisitAsync(
+        var failure = await VisitAsync(
             tenants, Limit(cancellationToken),
             (tenant, canceled) => CollectCommitsAsync(tenant, now - limit.Grace, now, int.MaxValue, canceled));
         await _store.CompactAsync(cancellationToken);
-
-        // One tenant at a time frees no more than the disk needs.
-        var owners = await ListMarkersAsync(cancellationToken).Where(marker => marker.DueAt is not null)
-            .OrderBy(marker => marker.DueAt).Select(marker => marker.Tenant).Distinct().ToListAsync(cancellationToken);
-        var evictionFailure = await VisitAsync(
-            owners, new() { MaxDegreeOfParallelism = 1 },
-            (tenant, _) => _trash.FreeSpaceAsync(tenant, limit, cancellationToken));
-        if ((collectionFailure ?? evictionFailure) is { } failure) throw failure;
+        if (failure is not null) throw failure;
     }
 
     /// <summary>Deletes the objects that have not been needed for the given time.</summary>

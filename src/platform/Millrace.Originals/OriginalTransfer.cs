@@ -31,8 +31,8 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             () => source.Trash.RemoveAsync(tenant, [entry.Id], null), cancellationToken);
 
     /// <summary>
-    /// Copies the bound of the trash, its eviction records, and its period unless the tenant has changed that in the
-    /// target. Call this before the files move.
+    /// Copies the allowance of the trash, and its period unless the tenant has changed that in the target. Call this
+    /// before the files move.
     /// </summary>
     public async Task PrepareTrashAsync(string tenant, CancellationToken cancellationToken)
     {
@@ -42,15 +42,6 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             await target.Trash.SetKeepAsync(tenant, from.Keep);
         var peak = await source.Trash.ReadPeakAsync(tenant, cancellationToken);
         await target.Trash.ImportPeakAsync(tenant, peak, cancellationToken);
-        var query = new TrashQuery { IncludesEvicted = true };
-        do
-        {
-            var page = await source.Trash.ListAsync(tenant, query, cancellationToken);
-            var records = page.Entries.Where(entry => entry.IsEvicted).ToList();
-            if (records.Count > 0) await target.Trash.ImportEvictedAsync(tenant, records);
-            query = query with { After = page.Next };
-        }
-        while (query.After is not null);
     }
 
     private async Task<StoredOriginal?> CopyAsync(

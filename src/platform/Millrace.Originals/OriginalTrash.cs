@@ -15,14 +15,16 @@ public sealed class OriginalTrash
     public static readonly TimeSpan KeepMax = TimeSpan.FromDays(30);
 
     private readonly IObjectStore _store;
+    private readonly CommitLog _log;
     private readonly LatestCommits _latest;
     private readonly TrashIndex _index;
     private readonly ChangeBatcher _batcher;
     private readonly TimeProvider _time;
 
     internal OriginalTrash(
-        IObjectStore store, LatestCommits latest, TrashIndex index, ChangeBatcher batcher, TimeProvider time) =>
-        (_store, _latest, _index, _batcher, _time) = (store, latest, index, batcher, time);
+        IObjectStore store, CommitLog log, LatestCommits latest, TrashIndex index, ChangeBatcher batcher,
+        TimeProvider time) =>
+        (_store, _log, _latest, _index, _batcher, _time) = (store, log, latest, index, batcher, time);
 
     /// <summary>Returns a page of a tenant's entries.</summary>
     public async Task<TrashPage> ListAsync(string tenant, TrashQuery query, CancellationToken cancellationToken) =>
@@ -42,6 +44,12 @@ public sealed class OriginalTrash
         while (after is not null);
     }
 
+    public async Task<TrashSize> ReadSizeAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var state = await ReadAsync(tenant, cancellationToken);
+        return new(state.Bytes, Math.Max(TrashAllowance.BytesMin, await ReadPeakAsync(tenant, cancellationToken)));
+    }
+
     /// <summary>Changes the period for which a tenant's entries are kept, including the existing ones.</summary>
     public Task SetKeepAsync(string tenant, TimeSpan keep) => EditAsync(tenant, (_, trash, _) =>
     {
@@ -49,23 +57,38 @@ public sealed class OriginalTrash
         return Task.FromResult(1);
     });
 
-    /// <summary>Deletes entries and eviction records permanently, and returns the number of the entries.</summary>
+    /// <summary>Deletes entries permanently, and returns their number.</summary>
     /// <param name="limit">The store's limit, or null to leave the files to the sweep.</param>
     public async Task<int> RemoveAsync(string tenant, IReadOnlyList<string> ids, GarbageLimit? limit)
     {
         var entries = 0;
         await EditAsync(tenant, async (_, trash, cancellationToken) =>
         {
-            var (before, records) = (trash.Removed, 0);
-            foreach (var id in ids)
-            {
-                await trash.RemoveAsync(id, _index.GetReleaseAge(limit), cancellationToken);
-                if (await trash.Evicted.RemoveAsync(id, cancellationToken)) records++;
-            }
-            entries = trash.Removed - before;
-            return entries + records;
+            var before = trash.Count;
+            foreach (var id in ids) await trash.RemoveAsync(id, _index.CanRelease(limit), cancellationToken);
+            entries = (int)(before - trash.Count);
+            return trash.HasChanges ? 1 : 0;
         });
+        await CompactIfLowAsync(CancellationToken.None);
         return entries;
+    }
+
+    /// <summary>Removes the entries that have expired at a given time, or all if the trash is turned off.</summary>
+    /// <param name="limit">The store's limit, or null to leave the files to the sweep.</param>
+    public async Task ExpireAsync(
+        string tenant, DateTimeOffset now, GarbageLimit? limit, CancellationToken cancellationToken)
+    {
+        var state = await ReadAsync(tenant, cancellationToken);
+        if (!TrashState.HasExpired(state.OldestAt, state.Keep, now)) return;
+        var releases = _index.CanRelease(limit);
+        int removed;
+        do
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            removed = await EditAsync(tenant, (_, trash, canceled) => trash.ExpireAsync(now, releases, canceled));
+            await CompactIfLowAsync(cancellationToken);
+        }
+        while (removed >= TrashEditor.RemovalsMax);
     }
 
     /// <summary>Stores an entry of another store with its file, unless its ID exists.</summary>
@@ -77,24 +100,16 @@ public sealed class OriginalTrash
             tenant, async (_, trash, canceled) => await trash.TryAddAsync(copy, canceled) ? 1 : 0, (id, content));
     }
 
-    /// <summary>Stores the eviction records of another store.</summary>
-    internal Task ImportEvictedAsync(string tenant, IReadOnlyList<TrashedOriginal> records) =>
-        EditAsync(tenant, async (_, trash, canceled) =>
-        {
-            foreach (var record in records) await trash.Evicted.AddAsync(record.ToItem(), canceled);
-            return records.Count;
-        });
-
-    /// <summary>Returns the peak of stored bytes that bounds a tenant's trash.</summary>
+    /// <inheritdoc cref="TrashAllowance.ReadPeakAsync"/>
     internal async Task<long> ReadPeakAsync(string tenant, CancellationToken cancellationToken)
     {
         var commit = await _latest.ReadAsync(tenant, cancellationToken);
         var state = await _index.ReadAsync(tenant, commit, cancellationToken);
-        var start = TrashBounds.GetPeriodStart(_time.GetUtcNow(), state.Keep, TrashedOriginal.GetFirstTime(state.Root));
-        return await _index.Bounds.ReadPeakAsync(tenant, commit, state.ImportedPeak, start, cancellationToken);
+        return await new TrashAllowance(_log, tenant, commit, state, _time.GetUtcNow())
+            .ReadPeakAsync(cancellationToken);
     }
 
-    /// <summary>Raises a trash's bound by the peak of another store, for one period.</summary>
+    /// <summary>Raises a trash's allowance by the peak of another store, for one period.</summary>
     internal async Task ImportPeakAsync(string tenant, long bytes, CancellationToken cancellationToken)
     {
         var own = await ReadPeakAsync(tenant, cancellationToken);
@@ -111,45 +126,9 @@ public sealed class OriginalTrash
     /// <summary>Stores a commit that changes nothing but the time of the latest commit.</summary>
     internal Task TouchAsync(string tenant) => EditAsync(tenant, (_, _, _) => Task.FromResult(1));
 
-    /// <summary>Removes the entries that have expired at a given time.</summary>
-    internal async Task ExpireAsync(string tenant, DateTimeOffset now, CancellationToken cancellationToken)
-    {
-        if ((await ReadAsync(tenant, cancellationToken)).DueAt <= now)
-            await ShrinkAsync(tenant, (_, trash, canceled) => trash.ExpireAsync(now, canceled), cancellationToken);
-    }
-
-    /// <summary>Calls <see cref="TrimAsync"/> if space is low.</summary>
-    internal async Task FreeSpaceAsync(string tenant, GarbageLimit limit, CancellationToken cancellationToken)
-    {
-        if (GarbageLimit.GetShortfall(_store) > 0 && (await ReadAsync(tenant, cancellationToken)).Count > 0)
-            await TrimAsync(tenant, limit, cancellationToken);
-    }
-
-    /// <summary>Evicts the entries beyond the trash's bounds.</summary>
-    internal Task TrimAsync(string tenant, GarbageLimit limit, CancellationToken cancellationToken) => ShrinkAsync(
-        tenant,
-        async (editor, trash, canceled) =>
-        {
-            var before = trash.Removed;
-            await editor.TrimTrashAsync(limit, canceled);
-            return trash.Removed - before;
-        },
-        cancellationToken);
-
-    // Repeats an edit for as long as it removes as much as one commit can.
-    private async Task ShrinkAsync(
-        string tenant, Func<IndexEditor, TrashEditor, CancellationToken, Task<int>> edit,
-        CancellationToken cancellationToken)
-    {
-        int removed;
-        do
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            removed = await EditAsync(tenant, edit);
-            if (GarbageLimit.GetShortfall(_store) > 0) await _store.CompactAsync(cancellationToken);
-        }
-        while (removed >= TrashEditor.RemovalsMax);
-    }
+    // Small files are in a database, which returns its free space to the disk only on request.
+    private Task CompactIfLowAsync(CancellationToken cancellationToken) =>
+        GarbageLimit.IsLowOnSpace(_store) ? _store.CompactAsync(cancellationToken) : Task.CompletedTask;
 
     private async Task<TrashState> ReadAsync(string tenant, CancellationToken cancellationToken) =>
         await _index.ReadAsync(tenant, await _latest.ReadAsync(tenant, cancellationToken), cancellationToken);

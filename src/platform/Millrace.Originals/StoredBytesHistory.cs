@@ -11,7 +11,8 @@ internal static class StoredBytesHistory
         last.Day.DayNumber - write.Day.DayNumber is 0 or 1;
 
     public static StoredBytesDay Merge(StoredBytesDay last, StoredBytesDay write) =>
-        new(last.Day, Math.Max(last.Peak, write.Peak), write.Closing);
+        new StoredBytesDay(last.Day, Math.Max(last.Peak, write.Peak), write.Closing)
+            .WithTrash(Math.Max(last.StoredPeak, write.StoredPeak), write.ClosingExcess);
 
     /// <summary>Adds a write. The days of a clock that was briefly ahead become part of the write's day.</summary>
     /// <param name="days">At least one day, in ascending order.</param>
@@ -20,7 +21,7 @@ internal static class StoredBytesHistory
         var ahead = Array.FindAll(days, each => each.Day > write.Day);
         if (ahead.Length > 0 && ahead[^1].Day.DayNumber - ahead[0].Day.DayNumber >= WrongDaysMax)
             return [.. days[..^1], Merge(days[^1], write)];
-        var peak = days.Where(each => each.Day >= write.Day).Append(write).Max(each => each.Peak);
-        return [.. days.Where(each => each.Day < write.Day), write with { Peak = peak }];
+        var merged = days.Where(each => each.Day >= write.Day).Append(write).Aggregate(Merge);
+        return [.. days.Where(each => each.Day < write.Day), merged with { Day = write.Day }];
     }
 }

@@ -17,7 +17,7 @@ public sealed class StoredBytesReader(IObjectStore store)
         var commit = await _log.ReadLatestAsync(tenant, IndexCommit.None, cancellationToken);
         return commit.Number == 0
             ? StoredBytes.None
-            : new(commit.Bytes, commit.Count, await _log.ReadDaysAsync(tenant, commit, cancellationToken));
+            : new(commit.StoredBytes, commit.Count, await _log.ReadDaysAsync(tenant, commit, cancellationToken));
     }
 
     /// <summary>Lists the tenants that have ever stored an original, including erased tenants.</summary>

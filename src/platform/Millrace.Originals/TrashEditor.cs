@@ -4,23 +4,20 @@ namespace Millrace.Originals;
 
 /// <summary>Prepares the trash of a new commit in memory. Not thread-safe.</summary>
 /// <param name="live">The editor of the same commit's originals.</param>
-internal sealed class TrashEditor(CommitDraft draft, IndexTree tree, TrashState state, TreeEditor live)
+internal sealed class TrashEditor(
+    CommitDraft draft, IndexTree tree, TrashState state, TreeEditor live, TrashAllowance allowance)
 {
-    /// <summary>The maximum number of entries that one call expires or evicts.</summary>
+    /// <summary>The maximum number of entries that one call expires.</summary>
     public const int RemovalsMax = 2_000;
 
-    // Limits the search for intermediate versions to the newest entries.
-    private const int ExaminedMax = 5_000;
-
     private readonly TreeEditor _entries = new(draft, tree, state.Root);
+    private readonly TreeEditor _records = new(draft, tree, state.Evicted?.Root ?? IndexNode.Empty);
     private int _added;
+    private int _removedRecords;
 
-    public EvictionEditor Evicted { get; } = new(draft, tree, state.Evicted ?? EvictionRecords.None);
+    public TrashAllowance Allowance => allowance;
 
     public ImportedPeak? ImportedPeak { get; set; } = state.ImportedPeak;
-
-    /// <summary>The time at which the oldest entry was deleted, or null if there is none.</summary>
-    public DateTimeOffset? OldestAt => TrashedOriginal.GetFirstTime(_entries.Root);
 
     public TimeSpan Keep { get; set; } = state.Keep;
 
@@ -28,13 +25,7 @@ internal sealed class TrashEditor(CommitDraft draft, IndexTree tree, TrashState 
 
     public long Bytes { get; private set; } = state.Bytes;
 
-    /// <summary>The limit to apply after all changes of the commit, or null if none has added an entry.</summary>
-    public GarbageLimit? Limit { get; set; }
-
-    /// <summary>The number of entries that this commit removes.</summary>
-    public int Removed { get; private set; }
-
-    public bool HasChanges => Keep != state.Keep || ImportedPeak != state.ImportedPeak || Evicted.HasChanges
+    public bool HasChanges => Keep != state.Keep || ImportedPeak != state.ImportedPeak || _removedRecords > 0
         || !ReferenceEquals(_entries.Root, state.Root);
 
     public Task AddAsync(StoredOriginal original, bool isReplaced, CancellationToken cancellationToken) => TryAddAsync(
@@ -50,46 +41,40 @@ internal sealed class TrashEditor(CommitDraft draft, IndexTree tree, TrashState 
         return true;
     }
 
-    /// <summary>Removes an entry and discards its file. Returns false if there is no such entry.</summary>
-    /// <param name="releaseAge">The age from which the file is deleted without waiting for the sweep, or null.</param>
-    public async Task<bool> RemoveAsync(string id, TimeSpan? releaseAge, CancellationToken cancellationToken)
+    /// <summary>Removes an entry or an eviction record, if it exists, and discards the entry's file.</summary>
+    /// <param name="releases">Whether the file is deleted without waiting for the sweep.</param>
+    public async Task RemoveAsync(string id, bool releases, CancellationToken cancellationToken)
     {
-        if (await _entries.FindAsync(id, cancellationToken) is not { } item) return false;
-        var entry = TrashedOriginal.FromItem(item);
+        if (await _records.FindAsync(id, cancellationToken) is not null)
+        {
+            await _records.SetAsync(id, null, cancellationToken);
+            _removedRecords++;
+        }
+        if (await _entries.FindAsync(id, cancellationToken) is not { } item) return;
         await _entries.SetAsync(id, null, cancellationToken);
-        (Count, Bytes, Removed) = (Count - 1, Bytes - item.Bytes, Removed + 1);
+        (Count, Bytes) = (Count - 1, Bytes - item.Bytes);
 
         // A state that was found through its marker might not belong to this index, for example after a restore.
-        if ((await live.FindAsync(entry.Original.Path, cancellationToken))?.Version == item.Version) return true;
-        var (file, isReleased) =
-            (OriginalKeys.Content(draft.Tenant, item.Version), draft.Now - entry.DeletedAt >= releaseAge);
-        draft.Discard(file, isReleased ? 0 : item.Bytes);
-        if (isReleased) draft.Released.Add(file);
-        return true;
+        if ((await live.FindAsync(item.Trashed!.Path, cancellationToken))?.Version == item.Version) return;
+        var file = OriginalKeys.Content(draft.Tenant, item.Version);
+        draft.Discard(file, releases ? 0 : item.Bytes);
+        if (releases) draft.Released.Add(file);
     }
 
     /// <summary>Removes the oldest entries and records if they have expired, and returns their number.</summary>
-    public async Task<int> ExpireAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    /// <inheritdoc cref="RemoveAsync" path="/param"/>
+    public async Task<int> ExpireAsync(DateTimeOffset now, bool releases, CancellationToken cancellationToken)
     {
         var removed = 0;
-        for (; removed < RemovalsMax && OldestAt + Keep <= now; removed++)
-            await RemoveAsync(_entries.Root.GetFirstPath(), null, cancellationToken);
-        return removed + await Evicted.ExpireAsync(deletedAt => deletedAt + Keep <= now, cancellationToken);
-    }
-
-    /// <summary>Evicts intermediate versions, and then the oldest entries, until the rest is within a bound.</summary>
-    public async Task EvictAsync(TrashBound bound, TimeSpan? releaseAge, CancellationToken cancellationToken)
-    {
-        if (Bytes <= bound.Bytes) return;
-        var intermediate = await FindIntermediateAsync(cancellationToken);
-        var (count, bytesBefore) = (0, Bytes);
-        for (; count < RemovalsMax && Bytes > bound.Bytes; count++)
+        foreach (var items in (TreeEditor[])[_entries, _records])
         {
-            var id = intermediate.TryDequeue(out var next) ? next : _entries.Root.GetFirstPath();
-            await Evicted.AddAsync((await _entries.FindAsync(id, cancellationToken))!, cancellationToken);
-            await RemoveAsync(id, releaseAge, cancellationToken);
+            while (removed < RemovalsMax && TrashState.HasExpired(TrashedOriginal.GetFirstTime(items.Root), Keep, now))
+            {
+                await RemoveAsync(items.Root.GetFirstPath(), releases, cancellationToken);
+                removed++;
+            }
         }
-        draft.Evictions.Add(new(draft.Tenant, count, bytesBefore - Bytes, bound.Reason));
+        return removed;
     }
 
     public TrashState Build()
@@ -99,17 +84,11 @@ internal sealed class TrashEditor(CommitDraft draft, IndexTree tree, TrashState 
             draft.Discard(OriginalKeys.Node(draft.Tenant, state.Name), state.EstimateBytes());
             draft.Discard(state.GetMarker(draft.Tenant));
         }
+        var records = (state.Evicted?.Count ?? 0) - _removedRecords;
         return new(draft.CreateName(), Keep, Count, Bytes, _entries.Root)
         {
-            Evicted = Evicted.Build(),
+            Evicted = records > 0 ? state.Evicted! with { Count = records, Root = _records.Root } : null,
             ImportedPeak = ImportedPeak,
         };
     }
-
-    // A path's oldest entry undoes a whole series of replacements, and its newest entry undoes the last one.
-    private async Task<Queue<string>> FindIntermediateAsync(CancellationToken cancellationToken) => new(
-        (await _entries.ListLastAsync(ExaminedMax, cancellationToken))
-        .GroupBy(item => item.Trashed!.Path, item => item.Path)
-        .SelectMany(ids => ids.Skip(1).SkipLast(1))
-        .Order(StringComparer.Ordinal));
 }

@@ -13,12 +13,10 @@ internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tr
 
     private readonly GenerationCache<TrashState> _states = new(CacheBytesMax, state => state.EstimateBytes());
 
-    public TrashBounds Bounds { get; } = new(store, log);
-
     /// <summary>Returns the trash that belongs to a commit.</summary>
     public async ValueTask<TrashState> ReadAsync(string tenant, IndexCommit commit, CancellationToken cancellationToken)
     {
-        if (commit.Number == 0) return TrashState.New;
+        if (commit.Number == 0) return TrashState.None;
         var name = commit.Trash ?? await FindNameAsync(tenant, commit.Number, cancellationToken);
         if (name.Length == 0) return TrashState.None;
         if (_states.Find(name) is { } cached) return cached;
@@ -42,10 +40,7 @@ internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tr
     public async Task<TrashPage> ListAsync(
         string tenant, TrashState state, TrashQuery query, CancellationToken cancellationToken)
     {
-        var page = new TrashPage([], null, state.Keep, state.Count, state.Bytes)
-        {
-            LastUnrecordedId = state.Evicted?.LastDropped,
-        };
+        var page = new TrashPage([], null, state.Keep, state.Count, state.Bytes);
         var (entries, examined, last) = (new List<TrashedOriginal>(), 0, "");
         var prefix = OriginalPath.Normalize(query.Prefix);
         await foreach (var entry in ListEntriesAsync(tenant, state, query, cancellationToken))
@@ -60,11 +55,10 @@ internal sealed class TrashIndex(IObjectStore store, CommitLog log, IndexTree tr
     }
 
     /// <summary>
-    /// Returns the age from which a file that leaves the trash can be deleted immediately, or null in a bucket, whose
-    /// running backup may still need the file.
+    /// Returns whether a file that leaves the trash can be deleted immediately. The running backup of a bucket may
+    /// still need it.
     /// </summary>
-    public TimeSpan? GetReleaseAge(GarbageLimit? limit) =>
-        limit?.BytesMax is null && store.FreeBytes is null ? null : limit?.Grace;
+    public bool CanRelease(GarbageLimit? limit) => limit is not null && (limit.BytesMax ?? store.FreeBytes) is not null;
 
     // Merges the entries and the eviction records, which are sorted alike.
     private async IAsyncEnumerable<TrashedOriginal> ListEntriesAsync(

@@ -10,37 +10,35 @@ namespace Millrace.Originals;
 /// <param name="Root">A tree of <see cref="TrashedOriginal.ToItem"/>, oldest first.</param>
 internal sealed record TrashState(string Name, TimeSpan Keep, long Count, long Bytes, IndexNode Root)
 {
-    /// <summary>The trash of a tenant that stored its first original with release 0.4 or earlier.</summary>
-    public static TrashState None { get; } = new("", TimeSpan.FromHours(1), 0, 0, IndexNode.Empty);
+    /// <summary>The trash of a tenant that has none stored.</summary>
+    public static TrashState None { get; } = new("", OriginalTrash.KeepDefault, 0, 0, IndexNode.Empty);
 
-    /// <summary>The trash of a tenant that has never stored an original.</summary>
-    public static TrashState New { get; } = None with { Keep = OriginalTrash.KeepDefault };
-
-    /// <summary>The entries that were evicted before their time, or null. Release 0.5 drops this property.</summary>
+    /// <summary>The entries that release 0.6 has removed before their time, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EvictionRecords? Evicted { get; init; }
 
-    /// <summary>The bound that came with the entries of another store, or null. Release 0.5 drops it too.</summary>
+    /// <summary>The allowance that came with the entries of another store, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportedPeak? ImportedPeak { get; init; }
 
-    /// <summary>The time at which the oldest entry or eviction record expires, or null if there is none.</summary>
+    /// <summary>The time of the oldest entry or eviction record, or null if there is none.</summary>
     [JsonIgnore]
-    public DateTimeOffset? DueAt =>
-        new[] { Root, Evicted?.Root ?? IndexNode.Empty }.Min(TrashedOriginal.GetFirstTime) + Keep;
+    public DateTimeOffset? OldestAt =>
+        new[] { Root, Evicted?.Root ?? IndexNode.Empty }.Min(TrashedOriginal.GetFirstTime);
+
+    /// <summary>A trash that is turned off keeps nothing, not even an entry that is dated in the future.</summary>
+    public static bool HasExpired(DateTimeOffset? deletedAt, TimeSpan keep, DateTimeOffset now) =>
+        deletedAt is { } time && (keep == TimeSpan.Zero || time + keep <= now);
 
     public long EstimateBytes() => Root.EstimateBytes() + (Evicted?.Root.EstimateBytes() ?? 0);
 
-    public ObjectKey GetMarker(string tenant) => new TrashMarker(tenant, Name, DueAt).Key;
+    public ObjectKey GetMarker(string tenant) => new TrashMarker(tenant, Name, OldestAt + Keep).Key;
 }
 
-/// <summary>The entries whose files have been evicted, until they expire. The property names are stored.</summary>
+/// <summary>The entries whose files release 0.6 has evicted, until they expire. The names are stored.</summary>
 /// <param name="Root">A tree like <see cref="TrashState.Root"/>.</param>
-/// <param name="LastDropped">The highest ID whose record was dropped because there were too many, or null.</param>
-internal sealed record EvictionRecords(long Count, IndexNode Root, string? LastDropped)
-{
-    public static EvictionRecords None { get; } = new(0, IndexNode.Empty, null);
-}
+/// <param name="LastDropped">Unused, but release 0.6 requires it.</param>
+internal sealed record EvictionRecords(long Count, IndexNode Root, string? LastDropped);
 
 /// <summary>A peak of stored bytes that counts for the trash but is not billed. The names are stored.</summary>
 /// <param name="At">The time of the import, from which the peak counts for one period.</param>

@@ -12,7 +12,7 @@ public sealed record TrashedOriginal(string Id, bool IsReplaced, StoredOriginal 
     /// <summary>The time of the deletion or replacement, to the millisecond.</summary>
     public DateTimeOffset DeletedAt => GetTime(Id);
 
-    /// <summary>Whether the file has been evicted, so that only this record of it remains.</summary>
+    /// <summary>Whether release 0.6 has evicted the file, so that only this record of it remains.</summary>
     public bool IsEvicted { get; init; }
 
     public static bool IsId(string text) => text.Length == IdLength && text.All(char.IsAsciiHexDigitLower);
@@ -58,9 +58,6 @@ public sealed record TrashQuery(
     /// <summary>Whether to list the records of evicted entries too.</summary>
     public bool IncludesEvicted { get; init; }
 
-    /// <summary>Returns whether the selected period starts no later than an entry.</summary>
-    public bool StartsBefore(string id) => Since is { } since && since <= TrashedOriginal.GetTime(id);
-
     /// <summary>Returns whether an original was restored from the selected period, before a given entry.</summary>
     public bool IsSupersededBy(TrashedOriginal entry, StoredOriginal? current) => current?.RestoredFrom is { } id
         && (Since is not { } since
@@ -74,8 +71,4 @@ public sealed record TrashQuery(
 /// <param name="Count">The number of all of the tenant's entries.</param>
 /// <param name="Bytes">The size of all of the tenant's entries.</param>
 public sealed record TrashPage(
-    IReadOnlyList<TrashedOriginal> Entries, string? Next, TimeSpan Keep, long Count, long Bytes)
-{
-    /// <summary>The newest evicted entry of which no record remains although it has not expired, or null.</summary>
-    public string? LastUnrecordedId { get; init; }
-}
+    IReadOnlyList<TrashedOriginal> Entries, string? Next, TimeSpan Keep, long Count, long Bytes);

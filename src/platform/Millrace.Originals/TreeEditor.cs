@@ -19,20 +19,6 @@ internal sealed class TreeEditor(CommitDraft draft, IndexTree tree, IndexNode ro
         return node.Originals.FirstOrDefault(each => each.Path == path);
     }
 
-    /// <summary>Returns the originals with the highest paths, in descending order.</summary>
-    public async Task<List<StoredOriginal>> ListLastAsync(int count, CancellationToken cancellationToken)
-    {
-        List<StoredOriginal> found = [.. Root.Originals.Reverse()];
-        var pending = new Stack<IndexChild>(Root.Children);
-        while (found.Count < count && pending.TryPop(out var next))
-        {
-            var node = await ReadAsync(next, cancellationToken);
-            found.AddRange(node.Originals.Reverse());
-            foreach (var child in node.Children) pending.Push(child);
-        }
-        return [.. found.Take(count)];
-    }
-
     /// <summary>Stores an original at a path, or removes the path if the original is null.</summary>
     public async Task SetAsync(string path, StoredOriginal? original, CancellationToken cancellationToken) =>
         Root = await ToRootAsync(await SetAsync(Root, path, original, cancellationToken), cancellationToken);

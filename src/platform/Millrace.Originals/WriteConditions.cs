@@ -17,10 +17,13 @@ public sealed record WriteConditions
     public IReadOnlyList<string>? IfNoneMatch { get; init; }
 
     /// <summary>
-    /// The limit on the size of all of the tenant's originals, or null for no limit. A write that does not increase
-    /// the size is always allowed.
+    /// The limit on the tenant's stored bytes, which include the trash above its allowance, or null for no limit. A
+    /// write that does not increase them is allowed, unless it takes the originals alone above the limit.
     /// </summary>
     public long? StoredBytesMax { get; init; }
+
+    /// <summary>The size beyond which no replacement may fill the trash, or null for no limit.</summary>
+    public long? TrashBytesMax { get; init; }
 
     /// <summary>The latest allowed modification time, to the second, or null for no condition.</summary>
     public DateTimeOffset? IfUnmodifiedSince { get; init; }
@@ -46,38 +49,41 @@ public sealed record WriteConditions
     public static bool Matches(IReadOnlyList<string> tags, StoredOriginal? original) =>
         original is not null && (tags.Contains(Any) || tags.Contains(original.ETag));
 
+    /// <summary>Evaluates all conditions but the limits.</summary>
     /// <param name="proposed">The new original, or null for a deletion.</param>
-    /// <param name="storedBytes">The size of all of the tenant's originals before the write.</param>
-    internal WriteResult Evaluate(StoredOriginal? current, StoredOriginal? proposed, long storedBytes)
+    internal WriteStatus Evaluate(StoredOriginal? current, StoredOriginal? proposed)
     {
-        var status = proposed is not null && current?.IsResultOf(proposed.Request, proposed.Sha256) == true
-            ? WriteStatus.Repeated
-            : GetStatus(current, proposed, storedBytes);
-        return new(status, current, status == WriteStatus.Written ? proposed : current, storedBytes);
-    }
-
-    internal WriteResult EvaluateFocalPoint(StoredOriginal? current, FocalPoint? point, long storedBytes)
-    {
-        if (current is null) return new(WriteStatus.NotFound, null, null, storedBytes);
-        if (!AreMet(current)) return new(WriteStatus.PreconditionFailed, current, current, storedBytes);
-        var status = current.FocalPoint == point ? WriteStatus.Repeated : WriteStatus.Written;
-        return new(status, current, current.WithFocalPoint(point), storedBytes);
-    }
-
-    private WriteStatus GetStatus(StoredOriginal? current, StoredOriginal? proposed, long storedBytes)
-    {
+        if (proposed is not null && current?.IsResultOf(proposed.Request, proposed.Sha256) == true)
+            return WriteStatus.Repeated;
         if (!AreMet(current)) return WriteStatus.PreconditionFailed;
         if (proposed is null) return current is null ? WriteStatus.NotFound : WriteStatus.Written;
-        if (!MayReplace && current is not null && current.Sha256 != proposed.Sha256) return WriteStatus.MayNotReplace;
-        var addedBytes = proposed.Bytes - (current?.Bytes ?? 0);
-        return Fits(addedBytes, storedBytes) ? WriteStatus.Written : WriteStatus.LimitExceeded;
+        var replaces = current is not null && current.Sha256 != proposed.Sha256;
+        return replaces && !MayReplace ? WriteStatus.MayNotReplace : WriteStatus.Written;
+    }
+
+    internal WriteStatus CheckLimits(StorageSize before, StorageSize after, bool isRestore)
+    {
+        if (GrowsAbove(StoredBytesMax, before.StoredBytes, after.StoredBytes)) return WriteStatus.LimitExceeded;
+        if (GrowsAbove(StoredBytesMax, before.LiveBytes, after.LiveBytes)) return WriteStatus.LimitExceeded;
+
+        // A restore only exchanges two files, and must be able to undo the replacements that have filled the trash.
+        if (isRestore) return WriteStatus.Written;
+        var isFull = GrowsAbove(TrashBytesMax, before.TrashBytes, after.TrashBytes);
+        return isFull ? WriteStatus.TrashLimitExceeded : WriteStatus.Written;
+    }
+
+    internal WriteResult EvaluateFocalPoint(StoredOriginal? current, FocalPoint? point)
+    {
+        if (current is null) return new(WriteStatus.NotFound, null, null);
+        if (!AreMet(current)) return new(WriteStatus.PreconditionFailed, current, current);
+        var status = current.FocalPoint == point ? WriteStatus.Repeated : WriteStatus.Written;
+        return new(status, current, current.WithFocalPoint(point));
     }
 
     private bool AreMet(StoredOriginal? current) =>
         IsUnchanged(current) && (IfNoneMatch is null || !Matches(IfNoneMatch, current));
 
-    private bool Fits(long growth, long storedBytes) =>
-        growth <= 0 || StoredBytesMax is not { } limit || storedBytes + growth <= limit;
+    private static bool GrowsAbove(long? limit, long before, long after) => after > before && after > limit;
 }
 
 /// <summary>The outcome of an upload or a deletion.</summary>
@@ -86,6 +92,7 @@ public enum WriteStatus
     Written,
     PreconditionFailed,
     LimitExceeded,
+    TrashLimitExceeded,
 
     /// <summary>There is no original to delete, move or change.</summary>
     NotFound,
@@ -106,6 +113,4 @@ public enum WriteStatus
 /// <summary>The result of an upload or a deletion.</summary>
 /// <param name="Before">The original at the path before the write, or null if there was none.</param>
 /// <param name="After">The original at the path after the write, or null if there is none.</param>
-/// <param name="StoredBytesBefore">The size of all of the tenant's originals before the write.</param>
-public sealed record WriteResult(
-    WriteStatus Status, StoredOriginal? Before, StoredOriginal? After, long StoredBytesBefore);
+public sealed record WriteResult(WriteStatus Status, StoredOriginal? Before, StoredOriginal? After);

@@ -6,7 +6,7 @@ using Millrace.Testing.Servers;
 
 namespace Millrace.Commands.Tests.StoredOriginals;
 
-/// <summary>Tests the printed undo commands after evictions and renames.</summary>
+/// <summary>Tests the printed undo commands after deletions and renames.</summary>
 [Collection(nameof(ShopServer))]
 public sealed class UndoTests(ShopServer server) : IDisposable
 {
@@ -15,18 +15,16 @@ public sealed class UndoTests(ShopServer server) : IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Fact]
-    public async Task Undo_AfterAnEviction_NamesWhatIsMissingAndFails()
+    public async Task Undo_OfMoreThanTheTrashsAllowance_RestoresEverything()
     {
         foreach (var path in (string[])["a/1.jpg", "a/2.jpg", "a/3.jpg"]) await _shop.StoreAsync(path, Large(path));
         var deletion = await _shop.RunAsync(0, "delete", "--prefix", "a/");
         await _shop.StoreAsync("b.jpg", Shop.Image("first"));
         await _shop.StoreAsync("b.jpg", Shop.Image("second"));
 
-        var output = await Shop.UndoAsync(deletion, exitCode: 1);
+        await Shop.UndoAsync(deletion);
 
-        var restored = await _shop.Originals.ListAsync("a/", Cancel).Select(each => each.Path).ToListAsync(Cancel);
-        Assert.Contains(Assert.Single(((string[])["a/1.jpg", "a/2.jpg", "a/3.jpg"]).Except(restored)), output);
-        Assert.Contains("Restored 2 originals, and skipped 0. 1 are missing", output);
+        await _shop.AssertStoredAsync("a/1.jpg", "a/2.jpg", "a/3.jpg", "b.jpg");
     }
 
     [Fact]
@@ -43,7 +41,7 @@ public sealed class UndoTests(ShopServer server) : IDisposable
     }
 
     [Fact]
-    public async Task Undo_OfACommandThatEvictedItsOwnEntries_NamesThemAndFails()
+    public async Task Undo_OfADeletionAboveReplacedBytesMax_RestoresEverything()
     {
         await using var limited = await Service.StartAsync(
             ["--kernels", "1"], $$"""{ "Edge": { "Originals": { "ReplacedBytesMax": {{12 << 20}} } } }""");
@@ -54,8 +52,8 @@ public sealed class UndoTests(ShopServer server) : IDisposable
         var deletion = await shop.RunAsync(
             0, "import", shop.Disk.Path, "--prefix", "a/", "--delete", "--concurrency", "1");
 
-        Assert.Contains("a/1.jpg", await Shop.UndoAsync(deletion, exitCode: 1));
-        await shop.AssertStoredAsync("a/2.jpg", "a/3.jpg");
+        await Shop.UndoAsync(deletion);
+        await shop.AssertStoredAsync("a/1.jpg", "a/2.jpg", "a/3.jpg");
     }
 
     [Fact]
@@ -110,18 +108,6 @@ public sealed class UndoTests(ShopServer server) : IDisposable
         Assert.DoesNotContain("trash", await _shop.RunAsync(0, "rename", "a.jpg", "b.jpg", "--overwrite"));
     }
 
-    [Fact]
-    public async Task Empty_WithAPrefixThatMatchesAnotherFolder_Warns()
-    {
-        await _shop.StoreAsync("shoes/1.jpg", "shoes-archive/2.jpg");
-        await _shop.Originals.DeletePrefixAsync("shoes", Cancel);
-
-        Assert.DoesNotContain("warning", await _shop.RunAsync(0, "trash", "empty", "--prefix", "shoes/", "--dry-run"));
-        string[] command = ["trash", "empty", "--prefix", "shoes"];
-        Assert.Contains("shoes-archive/", await _shop.RunOnTerminalAsync(1, "n", command));
-        Assert.Contains("shoes-archive/", await _shop.RunAsync(0, command));
-    }
-
-    // Three of these exceed the smallest bound of a trash.
+    // Three of these exceed the smallest allowance of a trash.
     private static byte[] Large(string name) => [.. Shop.Image(name), .. new byte[11 << 20]];
 }

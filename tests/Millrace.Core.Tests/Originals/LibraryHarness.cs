@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Millrace.Originals;
@@ -24,9 +23,7 @@ internal sealed class LibraryHarness
 
     public MemoryObjectStore Store { get; }
 
-    public ConcurrentQueue<TrashEviction> Evictions { get; } = new();
-
-    public OriginalLibrary Open() => new(Store, _clock, Evictions.Enqueue);
+    public OriginalLibrary Open() => new(Store, _clock);
 
     /// <summary>Runs an action while the clock of both the servers and the store is wrong.</summary>
     public async Task WithWrongClockAsync(int days, Func<Task> action)
@@ -38,9 +35,9 @@ internal sealed class LibraryHarness
 
     public Task<WriteResult> TrashAsync(string path) => Open().DeleteAsync(Tenant, path, Trashing, Cancel);
 
-    /// <summary>Lists the entries and the eviction records, newest first.</summary>
+    /// <summary>Lists the entries, newest first.</summary>
     public async Task<IReadOnlyList<TrashedOriginal>> ListTrashAsync() =>
-        (await Open().Trash.ListAsync(Tenant, new() { IncludesEvicted = true }, Cancel)).Entries;
+        (await Open().Trash.ListAsync(Tenant, new(), Cancel)).Entries;
 
     public int Count(string part) => Store.Keys.Count(key => key.Contains(part, StringComparison.Ordinal));
 

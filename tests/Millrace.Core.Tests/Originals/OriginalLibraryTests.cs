@@ -112,7 +112,6 @@ public sealed class OriginalLibraryTests
         var stored = await _harness.ReadBytesAsync();
 
         Assert.Equal([0, 10, 4, 4, 0, 2, 2], Enumerable.Range(-1, 7).Select(i => stored.GetPeak(first.AddDays(i))));
-        Assert.Equal(11, stored.Add(new(7, 1, [new(first, 9, 7)])).GetPeak(first.AddDays(1)));
     }
 
     [Theory]

@@ -46,57 +46,14 @@ public sealed class OriginalRestorerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Restore_OnALowDisk_EvictsNothing(bool overwrite)
+    public async Task Restore_OnALowDisk_ReturnsEveryFile(bool overwrite)
     {
         var entries = await FillTrashAsync(spareBytes: -3 * FileBytes);
         foreach (var entry in entries.Where(_ => overwrite)) await PutAsync(_harness.Open(), entry.Original.Path, "x");
 
         foreach (var entry in entries) await RestoreAsync(_harness.Open(), entry, overwrite);
 
-        await AssertRestoredAsync();
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(60)]
-    public async Task Restore_WhoseCopiesLowerTheDisk_MakesNoSweepEvict(int ageSeconds)
-    {
-        var (entries, library) = (await FillTrashAsync(spareBytes: FileBytes / 2), _harness.Open());
-        _harness.Time.Advance(TimeSpan.FromSeconds(ageSeconds));
-        foreach (var entry in entries)
-        {
-            // The sweep runs when the copy has been stored, and again after its commit.
-            var sweep = Task.CompletedTask;
-            _harness.Store.OnPut = key =>
-            {
-                if (!key.ToString().Contains("/commits/", StringComparison.Ordinal)) return Task.CompletedTask;
-                _harness.Store.OnPut = null;
-                sweep = library.Sweep.FreeSpaceAsync(Limit, Cancel);
-                return Task.CompletedTask;
-            };
-            await RestoreAsync(library, entry);
-            await sweep;
-            await library.Sweep.FreeSpaceAsync(Limit, Cancel);
-        }
-
-        await AssertRestoredAsync();
-    }
-
-    [Fact]
-    public async Task Restore_WhoseCopyIsInFlight_MakesNoOtherTenantEvict()
-    {
-        foreach (var text in (string[])["1", "2"]) await PutAsync(_harness.Open(), "b", text, Trashing, "bert");
-        var (entries, library) = (await FillTrashAsync(spareBytes: FileBytes / 2), _harness.Open());
-        _harness.Store.OnPut = key =>
-        {
-            if (!key.ToString().Contains("/commits/", StringComparison.Ordinal)) return Task.CompletedTask;
-            _harness.Store.OnPut = null;
-            return PutAsync(library, "b", "3", Trashing, "bert");
-        };
-
-        await RestoreAsync(library, entries[0]);
-
-        Assert.Equal(2, (await library.Trash.ListAsync("bert", new(), Cancel)).Count);
+        for (var i = 0; i < 3; i++) Assert.Equal(Fill(i, FileBytes), await ReadAsync(_harness.Open(), $"{i}"));
     }
 
     private static Task<WriteResult> RestoreAsync(
@@ -116,11 +73,5 @@ public sealed class OriginalRestorerTests
         _harness.Store.CapacityBytes = 0;
         _harness.Store.CapacityBytes = (64 * MiB) + spareBytes - _harness.Store.FreeBytes;
         return await _harness.ListTrashAsync();
-    }
-
-    private async Task AssertRestoredAsync()
-    {
-        Assert.Empty(_harness.Evictions);
-        for (var i = 0; i < 3; i++) Assert.Equal(Fill(i, FileBytes), await ReadAsync(_harness.Open(), $"{i}"));
     }
 }

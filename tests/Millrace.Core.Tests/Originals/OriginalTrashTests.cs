@@ -29,19 +29,19 @@ public sealed class OriginalTrashTests
     }
 
     [Fact]
-    public async Task Entries_OfATenantOfRelease04_ExpireAfterAnHourUntilThePeriodIsChanged()
+    public async Task Entries_OfATenantOfRelease04_ExpireAfterSevenDaysUntilThePeriodIsChanged()
     {
         await PutAsync(_harness.Open(), "a", "1");
         DropTrashProperty();
         foreach (var key in Keys("original-trash/")) await _harness.Store.DeleteAsync(key, Cancel);
         await PutAsync(_harness.Open(), "a", "2", Trashing);
-        await SweepAsync(TimeSpan.FromMinutes(30));
+        await SweepAsync(TimeSpan.FromDays(1));
         await TrashAsync("a");
 
-        await SweepAsync(TimeSpan.FromMinutes(30));
+        await SweepAsync(TimeSpan.FromDays(6));
         Assert.Equal(["2"], await ReadTrashAsync());
-        await _harness.Open().Trash.SetKeepAsync(Tenant, TimeSpan.FromDays(2));
-        await SweepAsync(TimeSpan.FromDays(1));
+        await _harness.Open().Trash.SetKeepAsync(Tenant, TimeSpan.FromDays(9));
+        await SweepAsync(TimeSpan.FromDays(2));
 
         Assert.Equal(["2"], await ReadTrashAsync());
     }
@@ -91,49 +91,17 @@ public sealed class OriginalTrashTests
     }
 
     [Fact]
-    public async Task DeletingEverything_KeepsEverything_AndLaterEntriesDisplaceTheOldest()
+    public async Task Expiry_RemovesMoreEntriesThanOneCommitCan()
     {
-        for (var i = 0; i < 5; i++) await PutAsync(_harness.Open(), $"{i}", Fill(i, 10 * MiB));
-        _harness.Time.Advance(TimeSpan.FromDays(2));
-        for (var i = 0; i < 5; i++) await TrashAsync($"{i}");
-        Assert.Equal("43210", await ReadInitialsAsync());
-        _harness.Time.Advance(TimeSpan.FromDays(2));
-
-        await PutAsync(_harness.Open(), "5", Fill(5, 15 * MiB));
-        await TrashAsync("5");
-
-        Assert.Equal("5432", await ReadInitialsAsync());
-    }
-
-    [Theory]
-    [InlineData(250_000L, null)]
-    [InlineData(null, (64 * MiB) + 390_000L)]
-    public async Task ConfiguredLimitAndLowSpace_DeleteIntermediateVersionsImmediately(long? bytesMax, long? capacity)
-    {
-        _harness.Store.CapacityBytes = capacity;
-        var conditions = Trashing with { Garbage = Limit with { BytesMax = bytesMax } };
-
-        for (var i = 0; i < 9; i++)
-        {
-            await PutAsync(_harness.Open(), "a", Fill(i, 100_000), conditions);
-            _harness.Time.Advance(TimeSpan.FromSeconds(4));
-        }
-
-        Assert.Equal(("70", 3), (await ReadInitialsAsync(), _harness.Count("/contents/")));
-    }
-
-    [Fact]
-    public async Task LargeEntry_DisplacesMoreEntriesThanOneCommitRemoves()
-    {
-        var (library, limited) = (_harness.Open(), Trashing with { Garbage = new(10_000, TimeSpan.Zero) });
+        var library = _harness.Open();
         await Task.WhenAll(Enumerable.Range(0, 2_500).Select(i => PutAsync(library, $"{i}", "x")));
         await Task.WhenAll(
             Enumerable.Range(0, 2_500).Select(i => library.DeleteAsync(Tenant, $"{i}", Trashing, Cancel)));
-        await PutAsync(library, "large", Fill(7, 10_000));
+        _harness.Time.Advance(TimeSpan.FromDays(7));
 
-        await library.DeleteAsync(Tenant, "large", limited, Cancel);
+        await library.Sweep.ExpireTrashAsync(Cancel);
 
-        Assert.Equal("7", await ReadInitialsAsync());
+        Assert.Empty(await ReadTrashAsync());
     }
 
     [Theory]
@@ -263,6 +231,4 @@ public sealed class OriginalTrashTests
 
     private async Task<string[]> ReadTrashAsync() => await Task.WhenAll((await ListTrashAsync(new())).Select(
         async entry => Encoding.UTF8.GetString(await _harness.Open().ReadAsync(Tenant, entry.Original, Cancel))));
-
-    private async Task<string> ReadInitialsAsync() => string.Concat((await ReadTrashAsync()).Select(text => text[0]));
 }

@@ -66,7 +66,7 @@ public sealed class WrongClockTests
     }
 
     [Fact]
-    public async Task Trash_AfterAReplacementAYearAhead_KeepsItsBound()
+    public async Task Trash_AfterAReplacementAYearAhead_KeepsItsAllowance()
     {
         for (var i = 0; i < 5; i++) await PutAsync(_harness.Open(), $"{i}", Fill(i, 10 * MiB));
         for (var i = 0; i < 4; i++) await _harness.TrashAsync($"{i}");
@@ -75,7 +75,7 @@ public sealed class WrongClockTests
         await _harness.WithWrongClockAsync(365, () => PutAsync(_harness.Open(), "small", "2", Trashing));
         await PutAsync(_harness.Open(), "small", "3", Trashing);
 
-        Assert.Empty(_harness.Evictions);
+        Assert.Equal([50 * MiB, (10 * MiB) + 1], await ReadPeaksAsync(2));
     }
 
     // Replaces the only original once a day.

@@ -6,12 +6,11 @@ namespace Millrace.StoredOriginals;
 
 /// <summary>
 /// Prints the command that undoes a deletion or replacement. The times and numbers come from the trash, because
-/// this machine's clock can differ from the server's, and because a full trash drops entries.
+/// this machine's clock can differ from the server's.
 /// </summary>
 internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
 {
-    private const string NotInTrash =
-        "This cannot be undone, because the trash is turned off or full, or the server's disk is almost full.";
+    private const string NotInTrash = "This cannot be undone, because the trash is turned off.";
 
     // The listing must also run after Ctrl+C.
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
@@ -19,7 +18,6 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(1);
 
     private readonly DateTimeOffset _started = TimeProvider.System.GetUtcNow();
-    private readonly long _startTimestamp = TimeProvider.System.GetTimestamp();
     private readonly HashSet<string> _earlierIds = [];
     private TrashEntry? _previous;
     private string? _obstacle;
@@ -76,24 +74,17 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
         var isCommon = entries.TrueForAll(
             entry => OriginalPath.Normalize(entry.Original.Path).StartsWith(composed, StringComparison.Ordinal));
         var loss = entries.Count < deleted
-            ? $"Only {entries.Count} of the {deleted} previous originals fit in the trash. "
+            ? $"Only {entries.Count} of the {deleted} previous originals are in the trash. "
             : "";
         var deadline = TimeText.Format(entries[^1].ExpiresAt);
         var replaced = entries.Count(entry => entry.Reason == "replaced");
         var command =
-            FormatCommand(isCommon ? prefix : "", GetStart(entries, deleted), isComplete ? entries[0].DeletedAt : null);
-        var (note, option) = replaced > 0 ? ($", of which {replaced} were replaced", " --overwrite") : ("", "");
-        return $"{loss}To restore {entries.Count} originals{note}, run this before {deadline}:\n{command}{option}";
-    }
+            FormatCommand(isCommon ? prefix : "", entries[^1].DeletedAt, isComplete ? entries[0].DeletedAt : null);
+        var note = replaced > 0 ? $", of which {replaced} were replaced" : "";
 
-    // The period must include the entries that have been evicted already, so that the undo reports them.
-    private DateTimeOffset GetStart(List<TrashEntry> entries, long deleted)
-    {
-        var oldest = entries[^1].DeletedAt;
-        if (entries.Count >= deleted) return oldest;
-        var start = entries[0].DeletedAt - TimeProvider.System.GetElapsedTime(_startTimestamp);
-        if (_previous?.DeletedAt >= start) start = _previous.DeletedAt.AddMilliseconds(1);
-        return start < oldest ? start : oldest;
+        // After a rename has been undone, a file at the path is a later upload.
+        var option = replaced > 0 && Preparation.Count == 0 ? " --overwrite" : "";
+        return $"{loss}To restore {entries.Count} originals{note}, run this before {deadline}:\n{command}{option}";
     }
 
     private string FormatCommand(string selected, DateTimeOffset since, DateTimeOffset? until)

@@ -86,8 +86,8 @@ internal static class TrashRestoreCommand
                     && (name is null || call.Names.Normalize(entry.Original.Path) == name),
                 call.Cancel)
             ?? throw new RequestRejectedException(
-                $"The trash has no such entry for '{id ?? path}'. It may have expired or been evicted. To restore a "
-                + "folder, end it with a slash. 'millrace originals trash list' shows the entries.");
+                $"The trash has no such entry for '{id ?? path}'. It may have expired. To restore a folder, end it "
+                + "with a slash. 'millrace originals trash list' shows the entries.");
     }
 
     private static async Task<int> RestoreAllAsync(OriginalsConnection call, TrashFilter filter)
@@ -101,19 +101,9 @@ internal static class TrashRestoreCommand
         var result = await call.Retrying.Trash.RestoreAllAsync(filter, overwrite, call.Cancel);
         foreach (var entry in result.Skipped)
             Console.Error.WriteLine($"{entry.Path ?? $"Entry {entry.Id}"}: {Describe(entry.Code, filter)}");
-        Console.Out.WriteLine(Summarize(result));
+        Console.Out.WriteLine($"Restored {result.Restored} originals, and skipped {result.Skipped.Count}.");
         if (result is { Restored: 0, Skipped: [] }) return await ExplainNothingAsync(call, filter);
         return result.Skipped.Count == 0 ? ExitCode.Done : ExitCode.Failed;
-    }
-
-    private static string Summarize(RestoreResult result)
-    {
-        var missing = result.Skipped.Count(entry => entry.Code == SkippedEntryDto.Evicted);
-        var unrecorded = result.Skipped.Count(entry => entry.Code == SkippedEntryDto.Unrecorded);
-        var skipped = result.Skipped.Count - missing - unrecorded;
-        var summary = $"Restored {result.Restored} originals, and skipped {skipped}.";
-        if (missing > 0) summary += $" {missing} are missing, because the trash has evicted them.";
-        return unrecorded > 0 ? summary + " An unknown number of others may be missing." : summary;
     }
 
     // A repeated restore has nothing left to do, but an undo that comes too late has failed.
@@ -162,8 +152,8 @@ internal static class TrashRestoreCommand
         Conflict => ConflictText + (filter.Since is null ? " Also specify --since." : ""),
         "storage-limit-exceeded" => "The plan's storage limit is reached. Delete originals, or ask for a higher limit.",
         "original-corrupt" => "The file is damaged. Ask the operator to restore it from a backup.",
-        SkippedEntryDto.Evicted => "This version was evicted, because the trash or its disk was full. Use a backup.",
-        SkippedEntryDto.Unrecorded => "The trash evicted more files up to this entry than it can name.",
+        "store-full" => "The server's disk is full. Empty other entries of the trash, or ask the operator for space.",
+        SkippedEntryDto.Evicted => "The file was removed early, before the server was upgraded. Use a backup.",
         _ => $"The server rejected the entry with the error '{code}'.",
     };
 }

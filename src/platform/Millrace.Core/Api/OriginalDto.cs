@@ -31,7 +31,8 @@ public sealed record FocalPointDto(
 public sealed record OriginalPageDto(
     IReadOnlyList<OriginalDto> Originals,
     [property: Description("The cursor for the next page, or null on the last page.")] string? Next,
-    [property: Description("The size of all of the tenant's originals, regardless of the prefix.")] long StoredBytes,
+    [property: Description("The size of all of the tenant's originals, and of its trash above the free allowance.")]
+    long StoredBytes,
     [property: Description("The number of all of the tenant's originals.")] long StoredCount,
     [property: Description("The plan's limit on storedBytes, or null if there is none.")] long? StoredBytesMax)
 {

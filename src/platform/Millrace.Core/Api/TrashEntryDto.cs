@@ -7,7 +7,7 @@ public sealed record TrashEntryDto(
     string Id,
     [property: Description("Why the original is in the trash: deleted or replaced.")] string Reason,
     [property: Description("When the original was deleted or replaced.")] DateTimeOffset DeletedAt,
-    [property: Description("When the entry expires. A full trash drops it sooner.")] DateTimeOffset ExpiresAt,
+    [property: Description("When the entry expires.")] DateTimeOffset ExpiresAt,
     OriginalDto Original);
 
 public sealed record TrashPageDto(
@@ -22,8 +22,7 @@ public sealed record TrashSettingsDto(
 
 public sealed record TrashRestorationDto(
     [property: Description("The number of originals that this request restored.")] int Restored,
-    [property: Description("The entries that remain in the trash because of an error, or that it has evicted.")]
-    IReadOnlyList<SkippedEntryDto> Skipped,
+    [property: Description("The entries that were not restored.")] IReadOnlyList<SkippedEntryDto> Skipped,
     [property: Description("The cursor with which to repeat the request, or null when it is finished.")] string? Next);
 
 public sealed record SkippedEntryDto(
@@ -31,11 +30,10 @@ public sealed record SkippedEntryDto(
     [property: Description("The entry's path, or null if the key cannot read originals.")] string? Path,
     [property: Description(
         "The error code, such as precondition-failed if the path is in use. It is " + SkippedEntryDto.Evicted
-        + " if the file is gone, and " + SkippedEntryDto.Unrecorded + " if further files up to this ID may be gone.")]
+        + " if the file was removed early, before the server was upgraded.")]
     string Code)
 {
     public const string Evicted = "trash-entry-evicted";
-    public const string Unrecorded = "trash-evictions-unrecorded";
 }
 
 public sealed record TrashDeletionDto(

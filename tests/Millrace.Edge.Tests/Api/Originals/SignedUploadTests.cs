@@ -13,11 +13,11 @@ public sealed class SignedUploadTests
     private static readonly (string, string) OtherOrigin = ("Origin", "https://shop.example");
 
     [Fact]
-    public async Task SingleUseUrl_AcceptsOneAllowedImageAndItsRetry()
+    public async Task SignedUrl_ByDefault_AcceptsOneAllowedImageAndItsRetry()
     {
         await using var server = await StartAsync();
         string[] formats = ["PNG", "jpg", "pdf"];
-        var url = await server.SignAsync(new { path = "a", singleUse = true, formats, pixelsMax = 300 });
+        var url = await server.SignAsync(new { path = "a", formats, pixelsMax = 300 });
 
         Assert.Equal("415 format-not-allowed", await PutAsync(FakeImages.Body(FakeImages.Gif(1, 1, 1))));
         Assert.Equal("422 too-many-pixels", await PutAsync(Image(11)));
@@ -29,7 +29,7 @@ public sealed class SignedUploadTests
         await server.SendAsync("DELETE", "/v1/originals/a");
         Assert.Equal("403 upload-url-used", await SendVersionAsync(winner));
 
-        Task<string> SendVersionAsync(int version) => PutAsync(Image(version), ("Idempotency-Key", "same"));
+        Task<string> SendVersionAsync(int version) => PutAsync(Image(version));
 
         async Task<string> PutAsync(HttpContent image, params (string, string)[] headers) =>
             (await server.SendAnonymouslyAsync("PUT", url, image, headers)).Outcome;
@@ -62,12 +62,14 @@ public sealed class SignedUploadTests
     public async Task SignedUrl_EnforcesItsSizeOverwriteRuleAndExpiry()
     {
         await using var server = await StartAsync();
-        var url = await server.SignAsync(new { path = "a", bytesMax = 200, overwrite = false, expiresInSeconds = 600 });
+        var url = await server.SignAsync(
+            new { path = "a", bytesMax = 200, overwrite = false, singleUse = false, expiresInSeconds = 600 });
 
         Assert.Equal("413 too-many-bytes", await PutAsync(Image(1, 201)));
         Assert.Equal("413 too-many-bytes", await PutAsync(FakeImages.Chunked(FakeImages.Png(bytes: 201))));
         Assert.Equal("413 too-many-bytes", await PutAsync(FakeImages.Form(("file", FakeImages.Png(bytes: 201)))));
         Assert.Equal("201", await PutAsync(Image(1)));
+        Assert.Equal("200", await PutAsync(Image(1)));
         Assert.Equal("412 precondition-failed", await PutAsync(Image(2)));
         server.Keys.Server.Parts.Time.Shift(TimeSpan.FromSeconds(600));
         Assert.Equal("403 upload-url-expired", await PutAsync(Image(2)));

@@ -1,7 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Api.Originals;
@@ -101,32 +100,6 @@ public sealed class TrashEndpointTests
         await PostAsync(server, "restore-prefix", new { });
 
         Assert.Equal("f/1:1 f/2:2 f/3:3 f/4:4 f/5:5", await DescribeLiveAsync(server));
-    }
-
-    [Fact]
-    public async Task Eviction_IsLoggedAndCounted_AndNamedByRestoresThatNeedTheFile()
-    {
-        await using var server = await StartAsync();
-        using var measurements = new Measurements(server.Keys.Server.App.Services);
-        foreach (var path in (string[])["f/gone", "f/same", "other"]) await server.PutAsync(path, 1);
-        foreach (var prefix in (string[])["f/", "o"]) await PostAsync(server, "delete-prefix", new { prefix });
-        server.Store.CapacityBytes = 1 << 20;
-        server.Keys.Server.Parts.Time.Shift(TimeSpan.FromSeconds(5));
-        await server.PutAsync("f/same", 1);
-        server.Store.CapacityBytes = null;
-
-        var result = (await PostAsync(server, "restore-prefix", new { prefix = "f/" })).Json();
-
-        var missing = Assert.Single(result.GetProperty("skipped").EnumerateArray());
-        Assert.Equal("f/gone trash-entry-evicted", $"{missing.GetProperty("path")} {missing.GetProperty("code")}");
-        await measurements.UntilAsync("millrace.edge.trash.evicted", "=3", "reason=disk");
-        Assert.Contains(
-            server.Keys.Server.Log.All,
-            line => line.Level == LogLevel.Warning && line.Text.StartsWith("3193 ", StringComparison.Ordinal));
-        var emptied = (await PostAsync(server, "empty-trash", new { all = true })).Json();
-        Assert.Equal(0, emptied.GetProperty("deleted").GetInt32());
-        var repeated = (await PostAsync(server, "restore-prefix", new { })).Json();
-        Assert.Empty(repeated.GetProperty("skipped").EnumerateArray());
     }
 
     [Theory]

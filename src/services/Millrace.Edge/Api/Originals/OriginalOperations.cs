@@ -35,6 +35,7 @@ internal static class OriginalOperations
         OriginalProblems.DigestMismatch, OriginalProblems.FormatNotAllowed, OriginalProblems.ReplacingTooFast,
         OriginalProblems.Undecodable, ProblemKinds.QueueFull, ProblemKinds.QueueDeadline, ProblemKinds.QueueUnavailable,
         ProblemKinds.NoKernel, ProblemKinds.WorkerLost, ProblemKinds.Held, ProblemKinds.TooManyFrames,
+        OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull,
     ];
 
     private static readonly Response[] Stored =
@@ -145,7 +146,8 @@ internal static class OriginalOperations
         Problems =
         [
             .. LookupProblems, ProblemKinds.LaneNotAllowed, ProblemKinds.IdempotencyMismatch,
-            OriginalProblems.ReplacingTooFast, .. CommonProblems,
+            OriginalProblems.ReplacingTooFast, OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull,
+            .. CommonProblems,
         ],
     };
 

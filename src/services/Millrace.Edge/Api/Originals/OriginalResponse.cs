@@ -13,6 +13,12 @@ internal static class OriginalResponse
         OriginalProblems.PreconditionFailed,
         "Another file exists at this path and was not changed. Choose another path, or set overwrite to true.");
 
+    public static Problem StoreFull { get; } =
+        new(ProblemKinds.StoreFull, "The server has no space for the file. Ask the operator to free up disk space.")
+        {
+            RetryAfter = TimeSpan.FromSeconds(5),
+        };
+
     /// <summary>Responds to a successful upload.</summary>
     public static Task SendAsync(HttpContext context, StoredOriginal original, bool isNew)
     {
@@ -43,11 +49,35 @@ internal static class OriginalResponse
         WriteStatus.MayNotReplace => Problem.Create(OriginalProblems.Undecodable),
         WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
         WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
+        WriteStatus.TrashLimitExceeded => Problem.Create(OriginalProblems.TrashLimitExceeded) with
+        {
+            Allowed = string.Create(CultureInfo.InvariantCulture, $"{conditions.TrashBytesMax} bytes in the trash"),
+        },
         _ => Problem.Create(OriginalProblems.StorageLimitExceeded) with
         {
             Allowed = string.Create(CultureInfo.InvariantCulture, $"{conditions.StoredBytesMax} stored bytes"),
         },
     };
+
+    /// <summary>Returns whether a smaller trash might let the rejected write succeed.</summary>
+    public static bool IsLackOfSpace(Problem problem) => problem.Kind == OriginalProblems.StorageLimitExceeded
+        || problem.Kind == OriginalProblems.TrashLimitExceeded || problem.Kind == ProblemKinds.StoreFull;
+
+    /// <summary>Adds the size of the trash to an error, and the ways to reduce it.</summary>
+    public static Problem DescribeTrash(Problem problem, TrashSize trash)
+    {
+        var size = string.Create(CultureInfo.InvariantCulture, $"The trash has {trash.Bytes:N0} bytes");
+        if (problem.Kind == OriginalProblems.StorageLimitExceeded)
+        {
+            size += string.Create(
+                CultureInfo.InvariantCulture, $", and counts toward the limit above {trash.AllowanceBytes:N0} bytes");
+        }
+        return problem with
+        {
+            Detail = $"{problem.Detail} {size}. You can empty it or shorten its period in the console, or with "
+                + "'millrace originals trash empty' and 'millrace originals trash keep'.",
+        };
+    }
 
     public static Problem PreconditionFailed(StoredOriginal? current) => Problem.Create(
         OriginalProblems.PreconditionFailed,

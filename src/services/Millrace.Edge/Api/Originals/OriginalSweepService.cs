@@ -24,12 +24,16 @@ internal sealed partial class OriginalSweepService(
     private static readonly TimeSpan DowntimeMax = TimeSpan.FromHours(12);
 
     private readonly ClockGuard _clock = new(time, options.Value.ClockRest);
+    private readonly Lock _clockLock = new();
+
+    /// <summary>Returns whether the system clock has jumped too recently to let anything expire.</summary>
+    public bool HasClockJumped() => !IsClockStable() && _clock.HasJumped;
 
     /// <summary>Runs one pass, unless another edge has started one in the current interval.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         // The guard must see the clock in every interval, including those that another edge claims.
-        _ = _clock.IsStable();
+        _ = IsClockStable();
         await TryAsync(() => libraries.MarkSharingAsync(cancellationToken));
         foreach (var library in libraries.All)
         {
@@ -57,6 +61,11 @@ internal sealed partial class OriginalSweepService(
         while (await timer.WaitForNextTickAsync(stoppingToken)) await RunOnceAsync(stoppingToken);
     }
 
+    private bool IsClockStable()
+    {
+        lock (_clockLock) return _clock.IsStable();
+    }
+
     private TimeSpan GetKeep(OriginalLibrary library) =>
         library.IsLowOnSpace ? options.Value.GetGarbageLimit().Grace : options.Value.ReplacedKeep;
 
@@ -79,7 +88,7 @@ internal sealed partial class OriginalSweepService(
     // A single server's store has the server's clock, so a clock that is a week ahead would empty every trash.
     private async Task<bool> IsClockTrustedAsync(OriginalSweep sweep, CancellationToken cancellationToken)
     {
-        if (_clock.IsStable()) return true;
+        if (IsClockStable()) return true;
         if (_clock.HasJumped) return false;
         if (await sweep.FindLastRunAsync(cancellationToken) is not { } lastRun) return false;
         return (time.GetUtcNow() - lastRun).Duration() < DowntimeMax;

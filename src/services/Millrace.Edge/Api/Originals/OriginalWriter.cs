@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
+using Millrace.Core.Objects;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
@@ -34,23 +35,36 @@ internal sealed partial class OriginalWriter(
         var library = libraries.Select(caller);
         if (claim is not null && !await claim.TryTakeAsync(library.Store))
             return await RepeatAsync(context, library, caller.Tenant, upload);
-        var (result, problem) =
-            await StoreAsync(caller, upload, conditions with { RewritesIdentical = claim is not null });
-        if (problem is null) await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
-        else if (claim is not null) await claim.ReleaseAsync(library.Store);
-        return problem;
+        var limited = AddLimits(conditions, caller);
+        var result = await StoreAsync(
+            caller, limited, () => library.PutAsync(caller.Tenant, upload, limited, CancellationToken.None));
+        if (!result.IsSuccess)
+        {
+            if (claim is not null) await claim.ReleaseAsync(library.Store);
+            return await ExplainAsync(caller, result.Error);
+        }
+        if (result.Value.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
+        await OriginalResponse.SendAsync(context, result.Value.After!, isNew: result.Value.Before is null);
+        return null;
     }
 
     /// <summary>Restores an entry of the trash without responding.</summary>
-    public async Task<(WriteResult Result, Problem? Problem)> RestoreAsync(
+    public async Task<Result<WriteResult, Problem>> RestoreAsync(
         Caller caller, TrashedOriginal entry, string path, bool overwrite, CancellationToken cancellationToken)
     {
         var limits = AddLimits(WriteConditions.None, caller);
-        var result = await new OriginalRestorer(libraries.Select(caller))
-            .RestoreAsync(caller.Tenant, entry, path, overwrite, limits, cancellationToken);
-        if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
-        var isInUse = result.Status == WriteStatus.PreconditionFailed;
-        return (result, isInUse ? OriginalResponse.PathInUse : OriginalResponse.ToProblem(result, limits));
+        var restorer = new OriginalRestorer(libraries.Select(caller));
+        var result = await StoreAsync(caller, limits, () => restorer.RestoreAsync(
+            caller.Tenant, entry, path, overwrite, limits, cancellationToken));
+        return result.Error?.Kind == OriginalProblems.PreconditionFailed ? OriginalResponse.PathInUse : result;
+    }
+
+    /// <summary>Describes the caller's trash in an error about a lack of space.</summary>
+    public async Task<Problem> ExplainAsync(Caller caller, Problem problem)
+    {
+        if (!OriginalResponse.IsLackOfSpace(problem)) return problem;
+        var trash = await libraries.Select(caller).Trash.ReadSizeAsync(caller.Tenant, CancellationToken.None);
+        return OriginalResponse.DescribeTrash(problem, trash);
     }
 
     // The cache key of a crop contains the focal point, so nothing has to be purged.
@@ -93,22 +107,29 @@ internal sealed partial class OriginalWriter(
         return null;
     }
 
-    private async Task<(WriteResult Result, Problem? Problem)> StoreAsync(
-        Caller caller, OriginalUpload upload, WriteConditions conditions)
+    private async Task<Result<WriteResult, Problem>> StoreAsync(
+        Caller caller, WriteConditions conditions, Func<Task<WriteResult>> write)
     {
-        conditions = AddLimits(conditions, caller);
-        var result = await libraries.Select(caller).PutAsync(caller.Tenant, upload, conditions, CancellationToken.None);
-        if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
-        if (result.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
-        return (result, OriginalResponse.ToProblem(result, conditions));
+        try
+        {
+            var result = await write();
+            if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
+            if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
+            return result;
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Full)
+        {
+            LogFull(caller.Tenant, exception.Message);
+            return OriginalResponse.StoreFull;
+        }
     }
 
-    // A used URL still answers a retry of the request that used it.
+    // A used URL still accepts the file that it has stored, because the response may have been lost.
     private static async Task<Problem?> RepeatAsync(
         HttpContext context, OriginalLibrary library, string tenant, OriginalUpload upload)
     {
         var current = await library.FindAsync(tenant, upload.Path, context.RequestAborted);
-        if (current?.IsResultOf(upload.Request, Convert.ToHexStringLower(upload.Hash!)) != true)
+        if (current?.Sha256 != Convert.ToHexStringLower(upload.Hash!))
             return Problem.Create(OriginalProblems.UploadUrlUsed);
         await OriginalResponse.SendAsync(context, current, isNew: false);
         return null;
@@ -117,6 +138,7 @@ internal sealed partial class OriginalWriter(
     private WriteConditions AddLimits(WriteConditions conditions, Caller caller) => conditions with
     {
         StoredBytesMax = caller.Limits?.StoredBytesMax,
+        TrashBytesMax = options.Value.ReplacedBytesMax,
         Garbage = options.Value.GetGarbageLimit(),
         UsesTrash = true,
     };
@@ -130,4 +152,8 @@ internal sealed partial class OriginalWriter(
     [LoggerMessage(3164, LogLevel.Information,
         "Tenant {Tenant} {Action} the original '{Path}' (SHA-256 {Hash}, API key {Key})")]
     private partial void LogRetired(string tenant, string action, string path, string hash, string key);
+
+    [LoggerMessage(3194, LogLevel.Warning,
+        "Rejected an original of tenant {Tenant}, because the store is full. {Reason}")]
+    private partial void LogFull(string tenant, string reason);
 }

@@ -19,8 +19,6 @@ public static class OriginalsComposition
     public static IServiceCollection AddEdgeOriginals(this IServiceCollection services)
     {
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
-        services.AddSingleton<TrashEvictionReporter>().AddSingleton<TrashEvictionHandler>(
-            provider => provider.GetRequiredService<TrashEvictionReporter>().Report);
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
         services.AddSingleton<OriginalActions>().AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();

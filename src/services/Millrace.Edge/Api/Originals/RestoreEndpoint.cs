@@ -43,9 +43,10 @@ internal sealed class RestoreEndpoint(
         using var admitted = gate.Enter(
             caller, Lane.Bulk, entry.Original.Bytes, AdmissionGate.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
-        var (result, problem) = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
-        if (problem is null) await OriginalResponse.SendAsync(context, result.After!, isNew: result.Before is null);
-        return problem;
+        var result = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
+        if (!result.IsSuccess) return await writer.ExplainAsync(caller, result.Error);
+        await OriginalResponse.SendAsync(context, result.Value.After!, isNew: result.Value.Before is null);
+        return null;
     }
 
     // A retry finds its own result.
@@ -71,7 +72,8 @@ internal sealed class RestoreEndpoint(
             out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
         var (restored, problems) = await RestoreEntriesAsync(caller, request, entries, aborted);
-        if (problems.FirstOrDefault(problem => problem?.RetryAfter is not null) is { } temporary) return temporary;
+        if (problems.FirstOrDefault(problem => problem?.Kind == OriginalProblems.ReplacingTooFast) is { } temporary)
+            return temporary;
         var skipped = entries.Zip(problems).Where(each => each.Second is not null)
             .Select(each => new SkippedEntryDto(each.First.Id, each.First.Original.Path, each.Second!.Kind.Code))
             .Concat(await FindMissingAsync(caller, query, page, aborted));
@@ -90,7 +92,7 @@ internal sealed class RestoreEndpoint(
         {
             var (entry, path) = (entries[index], entries[index].Original.Path);
             if (request.ToQuery().IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
-            problems[index] = (await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted)).Problem;
+            problems[index] = (await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted)).Error;
             if (problems[index] is null) Interlocked.Increment(ref restored);
         });
         return (restored, problems);
@@ -106,8 +108,6 @@ internal sealed class RestoreEndpoint(
             if (await restorer.IsMissingAsync(caller.Tenant, query, entry, aborted))
                 missing.Add(new(entry.Id, entry.Original.Path, SkippedEntryDto.Evicted));
         }
-        if (page is { Next: null, LastUnrecordedId: { } id } && query.StartsBefore(id))
-            missing.Add(new(id, null, SkippedEntryDto.Unrecorded));
         return missing;
     }
 

@@ -21,7 +21,8 @@ internal sealed record SignUploadRequest(
     [Schema(ItemDescription = "An allowed format, such as jpeg. By default, all formats are allowed.")]
     public IReadOnlyList<string>? Formats { get; init; }
 
-    [Description("Whether the URL accepts only one upload. Default: false.")] public bool SingleUse { get; init; }
+    [Description("Whether the URL accepts only one file. Sending the same file again succeeds. Default: true.")]
+    public bool SingleUse { get; init; } = true;
 
     [Description(OriginalOperations.Removal)] public bool RemoveLocation { get; init; }
 

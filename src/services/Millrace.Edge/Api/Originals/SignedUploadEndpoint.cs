@@ -33,6 +33,9 @@ internal sealed class SignedUploadEndpoint(
         context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
         if (rates.Check(context, caller) is { } limited) return limited;
         if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } invalid) return invalid;
+
+        // The URL identifies the upload, so a repeated file does not conflict with its own result.
+        _ = context.Request.Headers.TryAdd(IdempotencyKey.Name, context.Request.Query[Token]);
         return await uploader.UploadAsync(context, grant.ToOrder(conditions));
     }
 

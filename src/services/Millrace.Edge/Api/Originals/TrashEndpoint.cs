@@ -13,7 +13,7 @@ namespace Millrace.Edge.Api.Originals;
 /// <summary>Handles <c>GET /v1/originals:trash</c>, <c>POST :empty-trash</c> and <c>:configure-trash</c>.</summary>
 internal sealed partial class TrashEndpoint(
     ApiErrorHandler errors, OriginalActions actions, OriginalLibraries libraries, IOptions<OriginalsOptions> options,
-    ILogger<TrashEndpoint> log)
+    OriginalSweepService sweep, TimeProvider time, ILogger<TrashEndpoint> log)
 {
     public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, async _ =>
     {
@@ -50,8 +50,17 @@ internal sealed partial class TrashEndpoint(
     private async Task<Problem?> SetKeepAsync(HttpContext context, ConfigureTrashRequest settings)
     {
         var caller = AuthenticatedCaller.From(context).Caller;
-        await libraries.Select(caller).Trash.SetKeepAsync(caller.Tenant, TimeSpan.FromSeconds(settings.KeepSeconds));
+        var (trash, keep) = (libraries.Select(caller).Trash, TimeSpan.FromSeconds(settings.KeepSeconds));
+        var previous = (await trash.ListAsync(caller.Tenant, new(Limit: 0), context.RequestAborted)).Keep;
+        await trash.SetKeepAsync(caller.Tenant, keep);
         LogConfigured(caller.Tenant, settings.KeepSeconds, caller.Key ?? "none");
+
+        // Only turning the trash off does not depend on the clock.
+        if (keep == TimeSpan.Zero || (keep < previous && !sweep.HasClockJumped()))
+        {
+            var limit = options.Value.GetGarbageLimit();
+            await trash.ExpireAsync(caller.Tenant, time.GetUtcNow(), limit, CancellationToken.None);
+        }
         await ApiJson.SendAsync(context, new TrashSettingsDto(settings.KeepSeconds));
         return null;
     }
@@ -66,7 +75,7 @@ internal sealed partial class TrashEndpoint(
 
 internal sealed record ConfigureTrashRequest(
     [property: Description(
-        "The period, which also applies to existing entries. 0 turns the trash off. Range: 0 to 2592000.")]
+        "The period. Older entries are deleted immediately. 0 turns the trash off. Range: 0 to 2592000.")]
     long KeepSeconds) : ActionRequest
 {
     private static readonly long SecondsMax = (long)OriginalTrash.KeepMax.TotalSeconds;

@@ -34,7 +34,7 @@ internal static class TrashOperations
         [
             .. Problems, ProblemKinds.LaneNotAllowed, OriginalProblems.BadPath, OriginalProblems.NotInTrash,
             OriginalProblems.PreconditionFailed, OriginalProblems.StorageLimitExceeded,
-            OriginalProblems.ReplacingTooFast, OriginalProblems.Corrupt,
+            OriginalProblems.ReplacingTooFast, OriginalProblems.Corrupt, ProblemKinds.StoreFull,
         ],
     };
 

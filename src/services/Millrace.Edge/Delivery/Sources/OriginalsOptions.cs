@@ -39,10 +39,9 @@ public sealed record OriginalsOptions
     public TimeSpan ClockRest { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Maximum size of one tenant's trash, or the tenant's stored bytes if those are more. Above it, files are evicted
-    /// and deleted immediately, which can make a running backup of a bucket incomplete. The same limit applies to the
-    /// files that wait for ReplacedKeep. Default: the tenant's peak stored bytes during the trash's period, and at
-    /// least 32 MiB.
+    /// Size of one tenant's trash above which replacements are rejected. Deletions and restores are still allowed. It
+    /// also limits the files that wait for ReplacedKeep, and makes emptying the trash delete files from a bucket
+    /// immediately. Both can make a running backup of the bucket incomplete. Default: no limit.
     /// </summary>
     [Range(0L, 1L << 50)] public long? ReplacedBytesMax { get; init; }
 

@@ -16,6 +16,10 @@ internal static class OriginalProblems
     public static ProblemKind StorageLimitExceeded { get; } = new(403, "storage-limit-exceeded",
         "The upload exceeds the storage limit of the tenant's plan", "Delete originals, or ask for a higher limit.");
 
+    public static ProblemKind TrashLimitExceeded { get; } = new(403, "trash-limit-exceeded",
+        "The replacement exceeds the server's limit for a trash",
+        "Reduce the trash, or ask the operator to raise Edge:Originals:ReplacedBytesMax.");
+
     public static ProblemKind NotFound { get; } = new(404, "original-not-found",
         "The original was not found", "Check the path, which is case-sensitive, with GET /v1/originals.");
 
@@ -51,6 +55,6 @@ internal static class OriginalProblems
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
-        NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt,
+        NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt, TrashLimitExceeded,
     ];
 }
