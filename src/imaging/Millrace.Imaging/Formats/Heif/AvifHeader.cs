@@ -168,10 +168,16 @@ internal static class AvifHeader
     }
 
     /// <summary>The property indices of one item, as stored in an ipma box.</summary>
-    public readonly ref struct Associations(ReadOnlySpan<byte> numbers, bool wide)
+    /// <param name="size">The number of bytes per index: 1 or 2.</param>
+    public readonly ref struct Associations(ReadOnlySpan<byte> numbers, int size)
     {
+        private const int FirstEntryAt = 8;
+        private const byte IndexMask = 0x7F;
+
         private readonly ReadOnlySpan<byte> _numbers = numbers;
-        private readonly bool _wide = wide;
+        private readonly int _size = size;
+
+        private int Count => _numbers.IsEmpty ? 0 : _numbers.Length / _size;
 
         /// <summary>Returns whether the item has the property with the given one-based index.</summary>
         public bool Contains(int index) => IndexOf(index) >= 0;
@@ -182,11 +188,9 @@ internal static class AvifHeader
         /// </summary>
         public int IndexOf(int index)
         {
-            var size = _wide ? 2 : 1;
-            for (var i = 0; i + size <= _numbers.Length; i += size)
+            for (var i = 0; i < Count; i++)
             {
-                var high = _numbers[i] & 0x7F;
-                if ((_wide ? (high << 8) | _numbers[i + 1] : high) == index) return i / size;
+                if (ReadIndex(i) == index) return i;
             }
             return -1;
         }
@@ -194,19 +198,46 @@ internal static class AvifHeader
         /// <summary>Finds the first entry of an item in the body of an ipma box.</summary>
         public static bool TryFind(ReadOnlySpan<byte> body, uint item, out Associations found)
         {
-            var reader = new ByteReader(body);
-            var (idSize, wide) = body is [var version, _, _, var flags, ..]
-                ? (version == 0 ? 2 : 4, (flags & 1) != 0) : (2, false);
-            found = default;
-            long position = 8;
-            while (TryReadItemId(body, position, out var id) && reader.TryByte(position + idSize, out var count))
+            long position = FirstEntryAt;
+            while (TryReadEntry(body, ref position, out var id, out found))
             {
-                var size = count * (wide ? 2 : 1);
-                found = new(reader.Slice(position + idSize + 1, size), wide);
                 if (id == item) return true;
-                position += idSize + 1 + size;
             }
             return false;
+        }
+
+        /// <summary>Clears the essential flag of some properties for all items in the body of an ipma box.</summary>
+        public static void MakeOptional(Span<byte> body, IReadOnlySet<int> indices)
+        {
+            long position = FirstEntryAt;
+            while (TryReadEntry(body, ref position, out _, out var entry))
+            {
+                body.Overlaps(entry._numbers, out var start);
+                for (var i = 0; i < entry.Count; i++)
+                {
+                    if (indices.Contains(entry.ReadIndex(i))) body[start + (i * entry._size)] &= IndexMask;
+                }
+            }
+        }
+
+        private static bool TryReadEntry(
+            ReadOnlySpan<byte> body, scoped ref long position, out uint id, out Associations entry)
+        {
+            var reader = new ByteReader(body);
+            var (idSize, size) = body is [var version, _, _, var flags, ..]
+                ? (version == 0 ? 2 : 4, 1 + (flags & 1)) : (2, 1);
+            entry = default;
+            if (!TryReadItemId(body, position, out id) || !reader.TryByte(position + idSize, out var count))
+                return false;
+            entry = new(reader.Slice(position + idSize + 1, count * size), size);
+            position += idSize + 1 + (count * size);
+            return true;
+        }
+
+        private int ReadIndex(int position)
+        {
+            var high = _numbers[position * _size] & IndexMask;
+            return _size == 2 ? (high << 8) | _numbers[(position * _size) + 1] : high;
         }
     }
 }

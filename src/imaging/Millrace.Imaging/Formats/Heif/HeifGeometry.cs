@@ -33,20 +33,30 @@ public sealed record HeifGeometry
         if (own.Zip(own.Skip(1)).Any(pair => pair.First.Kind >= pair.Second.Kind)) return null;
         var geometry = own.Aggregate((HeifGeometry?)new(), (sum, one) => sum?.With(one.Kind, bytes[one.Body], header));
         if (geometry is null or { Crop: null, QuarterTurns: 0, Mirror: null }) return null;
-        var plain = bytes.ToArray();
-        // The alpha channel can have its own copies of the properties. Each one becomes a rotation by zero degrees.
-        foreach (var (_, body, _) in all.Where(one => own.Exists(other =>
-            one.Kind == other.Kind && bytes.AsSpan(one.Body).SequenceEqual(bytes.AsSpan(other.Body)))))
-        {
-            "irot\0"u8.CopyTo(plain.AsSpan(body.Start.Value - 4));
-        }
-        return (geometry, plain);
+        // The alpha channel can have its own copies of the properties.
+        var copies = all.FindAll(one => own.Exists(other =>
+            one.Kind == other.Kind && bytes.AsSpan(one.Body).SequenceEqual(bytes.AsSpan(other.Body))));
+        return (geometry, Remove(bytes, copies));
     }
 
-    // The order is the position among the properties of the primary image, or -1 for a property of another item.
-    private static List<(Kind Kind, Range Body, int Order)> ListTransformations(ReadOnlySpan<byte> bytes)
+    // A decoder ignores a property of an unknown type, unless an item declares it as essential.
+    private static byte[] Remove(byte[] bytes, List<Property> properties)
     {
-        var found = new List<(Kind, Range, int)>();
+        var plain = bytes.ToArray();
+        foreach (var property in properties) "free"u8.CopyTo(plain.AsSpan(property.Body.Start.Value - 4));
+        var indices = properties.Select(property => property.Index).ToHashSet();
+        var walk = new BoxReader(HeifItems.FindBox(bytes, "iprp"u8), BoxesCap);
+        while (walk.TryReadNext(out var box))
+        {
+            if (box.Is("ipma"u8) && bytes.AsSpan().Overlaps(box.Body, out var at))
+                AvifHeader.Associations.MakeOptional(plain.AsSpan(at, box.Body.Length), indices);
+        }
+        return plain;
+    }
+
+    private static List<Property> ListTransformations(ReadOnlySpan<byte> bytes)
+    {
+        var found = new List<Property>();
         var items = HeifItems.FindBox(bytes, "iprp"u8);
         AvifHeader.TryFind(items, "ipco"u8, out var properties);
         var associations = AvifHeader.FindPrimaryAssociations(bytes);
@@ -54,7 +64,7 @@ public sealed record HeifGeometry
         for (var index = 1; walk.TryReadNext(out var box); index++)
         {
             if (GetKind(box) is { } kind && bytes.Overlaps(box.Body, out var at))
-                found.Add((kind, at..(at + box.Body.Length), associations.IndexOf(index)));
+                found.Add(new(kind, at..(at + box.Body.Length), index, associations.IndexOf(index)));
         }
         return found;
     }
@@ -86,6 +96,10 @@ public sealed record HeifGeometry
 
     private static bool Fits(double start, double length, int total) =>
         start >= 0 && length >= 1 && double.IsInteger(length) && start + length <= total;
+
+    /// <param name="Index">The one-based position among all properties.</param>
+    /// <param name="Order">The position among those of the primary image, or -1 for a property of another item.</param>
+    private readonly record struct Property(Kind Kind, Range Body, int Index, int Order);
 
     private enum Kind
     {
