@@ -49,14 +49,13 @@ public sealed class VideoExcerptTests(VideoKernels kernels) : IClassFixture<Vide
     [Theory]
     [InlineData("mp4")]
     [InlineData("mkv")]
-    public async Task Convert_ExcerptWithOnlyTheKeyframe_ReturnsItWithAWarning(string container)
+    public async Task Convert_ExcerptWithOnlyTheKeyframe_DoesNotReplaceTheFrame(string container)
     {
         var clip = Create(container, H264 + " -an");
 
-        var result = await kernels.ConvertAsync(Cut(clip, "1.95", isKeyframe: true), "video-second=1.95&format=png");
+        var outcome = await kernels.TryAsync(Cut(clip, "1.95", isKeyframe: true), "video-second=1.95");
 
-        Assert.Equal(ImageWarnings.VideoKeyframe, result.Warnings);
-        ImageComparison.AssertMatches(GetFrame(clip, "1"), Raster.From(result.Bytes), Tolerance.Rounding);
+        Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
 
     [Theory]

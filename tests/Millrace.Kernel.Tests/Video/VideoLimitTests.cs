@@ -17,7 +17,7 @@ public sealed class VideoLimitTests(DefaultVideoKernels kernels) : IClassFixture
 
     // Only the keyframe is black.
     private static readonly Lazy<byte[]> Clip4k =
-        new(() => Clips.Draw("color=white:3840x2160:d=5.2,fade=in:0:1", "mp4", Fastest));
+        new(() => Clips.Draw("color=white:3840x2160:d=3.2,fade=in:0:1", "mp4", Fastest));
 
     [Fact]
     public async Task Convert_8kVideo_ReturnsTheFrame()
@@ -28,20 +28,19 @@ public sealed class VideoLimitTests(DefaultVideoKernels kernels) : IClassFixture
         ColorAssert.Near(ColorAssert.White, Raster.From(result.Bytes)[9, 9]);
     }
 
-    [Fact]
-    public async Task Convert_4kFrameFarFromAKeyframe_ReturnsTheKeyframeWithAWarning()
+    [Theory]
+    [InlineData("1920x1080:r=30:d=20", "19")]
+    [InlineData("16x16:d=60", "59")]
+    public async Task Convert_FrameFarFromItsKeyframe_ReturnsThatFrame(string size, string second)
     {
-        var near = await kernels.ConvertAsync(Clip4k.Value, "width=64&video-second=3");
-        var far = await kernels.ConvertAsync(Clip4k.Value, "width=64&video-second=5");
+        var clip = Clips.Draw($"color=white:{size},fade=in:0:1", "mp4", Fastest + " -g 9999 -sc_threshold 0");
 
-        Assert.Equal((ImageWarnings.None, ImageWarnings.VideoKeyframe), (near.Warnings, far.Warnings));
-        ColorAssert.Near(ColorAssert.White, Raster.From(near.Bytes)[9, 9]);
-        ColorAssert.Near(ColorAssert.Black, Raster.From(far.Bytes)[9, 9]);
+        ColorAssert.Near(ColorAssert.White, (await kernels.RasterAsync(clip, "width=16&video-second=" + second))[4, 4]);
     }
 
-    // The frames are within the limits on animations, but their estimate is 3 seconds.
+    // The estimate for the frames is 3 seconds.
     [Fact]
-    public async Task Convert_WithAShortTimeout_FallsBackEarlier()
+    public async Task Convert_WithAShortTimeout_RejectsADistantFrame()
     {
         await using var hurried = await RunningPool.StartAsync(
             new() { Kernels = 1, KernelPath = TestFiles.ProductionKernel, ConversionTimeout = TimeSpan.FromSeconds(5) },
@@ -51,15 +50,15 @@ public sealed class VideoLimitTests(DefaultVideoKernels kernels) : IClassFixture
             new(Clip4k.Value, new() { Width = 64, Still = new(3, IsKeyframe: false) }),
             TestContext.Current.CancellationToken);
 
-        using var image = outcome.Image;
-        Assert.Equal(ImageWarnings.VideoKeyframe, image?.Warnings);
+        Assert.Equal(ConversionFailure.TooManyFrames, outcome.Failure);
     }
 
     [Fact]
     public async Task Convert_WithTooManyHiddenFramesAfterTheKeyframe_IsRejected()
     {
-        var clip = Clips.Remux(Clips.Draw("color=s=16x16:d=44", "mp4", Fastest + " -g 2000"), "mp4", "-ss 42 -i clip");
+        var clip = Clips.Draw("color=s=16x16:d=410", "mp4", Fastest + " -g 20000");
+        var trimmed = Clips.Remux(clip, "mp4", "-ss 408 -i clip");
 
-        Assert.Equal(ConversionFailure.TooManyFrames, (await kernels.TryAsync(clip, "")).Failure);
+        Assert.Equal(ConversionFailure.TooManyFrames, (await kernels.TryAsync(trimmed, "")).Failure);
     }
 }

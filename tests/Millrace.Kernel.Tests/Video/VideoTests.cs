@@ -139,6 +139,20 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
         Assert.Equal(isOpaque ? 255 : 127, (await kernels.RasterAsync(clip, "format=png"))[9, 9].Alpha, 2.0);
     }
 
+    [Theory]
+    [InlineData("mp4", "yuv420p", H264 + " -flags +ildct+ilme -crf 8")]
+    [InlineData("mov", "yuv422p10le", "-c:v prores_ks -flags +ildct")]
+    [InlineData("mkv", "yuv420p", "-c:v mpeg4 -flags +ildct+ilme -q:v 2")]
+    public async Task Convert_InterlacedVideo_ShowsOneField(string container, string pixels, string options)
+    {
+        var moving = $"smptebars=160x96:r=50:d=1.2,scroll=h=0.1,format={pixels}";
+        var clip = Draw(moving + ",tinterlace=interleave_top,setfield=tff", container, options);
+
+        var found = await kernels.RasterAsync(clip, "format=png");
+
+        Assert.InRange(found.Error(GetFrame(Draw(moving, "mkv", "-c:v ffv1"), "1")), 0, 5);
+    }
+
     [Fact]
     public async Task Inspect_Video_ReturnsTagsStreamsAndTheColorsOfTheFrame()
     {

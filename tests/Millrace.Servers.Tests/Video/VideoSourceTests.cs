@@ -90,11 +90,14 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     [Theory]
     [InlineData("clip.mov")]
     [InlineData("clip.mkv")]
-    public async Task ImageUrl_OfAFrameBeyondTheBudget_ReturnsTheKeyframeWithAWarning(string name)
+    public async Task ImageUrl_OfAFrameBeyondTheBudget_IsRejectedUnlessAKeyframeIsRequested(string name)
     {
-        using var response = await Client.GetAsync($"/unsafe/msfs:1000000/vts:5.9/f:png/plain/local:///{name}", Cancel);
+        var rest = $"msfs:1000000/vts:5.9/f:png/plain/local:///{name}";
 
-        Assert.Equal(["video-keyframe"], response.Headers.GetValues("Millrace-Warning"));
+        using var exact = await Client.GetAsync("/unsafe/" + rest, Cancel);
+        using var response = await Client.GetAsync("/unsafe/vtk:1/" + rest, Cancel);
+
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, exact.StatusCode);
         await AssertFrameAsync(await response.Content.ReadAsByteArrayAsync(Cancel), "0");
     }
 

@@ -34,15 +34,28 @@ internal readonly struct Frame
 {
     public const int StridesAt = 64;
 
+    private const int InterlacedFlag = 8;
+
     [FieldOffset(104)] public readonly int Width;
     [FieldOffset(108)] public readonly int Height;
     [FieldOffset(116)] public readonly int PixelFormat;
     [FieldOffset(136)] public readonly long Time;
+    [FieldOffset(188)] private readonly int _interlaced59;
+    [FieldOffset(276)] private readonly int _flags62;
     [FieldOffset(280)] private readonly FrameColor _color62;
+    [FieldOffset(292)] private readonly int _flags61;
     [FieldOffset(296)] private readonly FrameColor _color61;
     [FieldOffset(320)] private readonly FrameColor _color59;
 
     public FrameColor Color => FFmpegLibrary.Version!.Major switch { >= 62 => _color62, 61 => _color61, _ => _color59 };
+
+    /// <summary>Whether the even and the odd rows were recorded at different times.</summary>
+    public bool IsInterlaced => FFmpegLibrary.Version!.Major switch
+    {
+        >= 62 => (_flags62 & InterlacedFlag) != 0,
+        61 => (_flags61 & InterlacedFlag) != 0,
+        _ => _interlaced59 != 0,
+    };
 
     /// <summary>Reads the flags of AVPixFmtDescriptor.</summary>
     public unsafe bool HasAlpha => (*(long*)(FFmpegLibrary.av_pix_fmt_desc_get(PixelFormat) + 16) & 0x80) != 0;

@@ -4,7 +4,7 @@ using Millrace.Imaging.Formats.Video;
 namespace Millrace.Kernel.Video;
 
 /// <summary>
-/// Limits the work for one still. The cost is estimated instead of measured, so that all workers choose the same frame.
+/// Limits the work for one still. The cost is estimated instead of measured, so that all workers decide alike.
 /// </summary>
 /// <param name="Time">The CPU time for decoding.</param>
 internal sealed record DecodeBudget(ImageLimits Limits, TimeSpan Time)
@@ -22,7 +22,7 @@ internal sealed record DecodeBudget(ImageLimits Limits, TimeSpan Time)
         Limits.PixelsMax, Limits.MemoryBytesMax / (frames > 1 ? SequenceBytesPerPixel : KeyframeBytesPerPixel));
 
     public long GetFramesMax(VideoTrack track) =>
-        Math.Min(Limits.FramesMax, Limits.PixelsAllFramesMax / (track.Width * track.Height));
+        (long)Math.Clamp(Time.TotalSeconds / (SecondsPerPixel * track.Width * track.Height), 1, Limits.FramesMax);
 
     public bool Allows(FramePlan plan, VideoTrack track)
     {

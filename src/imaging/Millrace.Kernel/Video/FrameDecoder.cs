@@ -97,7 +97,8 @@ internal sealed unsafe class FrameDecoder(VideoDemuxer demuxer, VideoTrack track
         if (track.Width * track.Height > pixelsMax)
         {
             throw new ImageDecodeException(ConversionFailure.TooManyPixels, FormattableString.Invariant(
-                $"The video has {track.Width} × {track.Height} pixels; at most {pixelsMax:N0} are allowed."));
+                $"The video has {track.Width} × {track.Height} pixels; at most {pixelsMax:N0} are allowed ")
+                + "(Limits:PixelsMax, Limits:MemoryBytesMax).");
         }
         _context = avcodec_alloc_context3(codec);
         // FFmpeg would withhold complete frames just after an intra refresh, and at the end of an open group.

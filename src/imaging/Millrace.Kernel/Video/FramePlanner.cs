@@ -15,9 +15,6 @@ internal sealed record FramePlan(long SeekTime, long Time, long Frames, long Byt
 {
     /// <summary>Whether the packets end before their first intra refresh does.</summary>
     public bool IsRefreshing { get; init; }
-
-    /// <summary>Whether a keyframe replaces the requested frame.</summary>
-    public bool IsFallback { get; init; }
 }
 
 /// <summary>Chooses the frame for a still from the times and sizes of the packets, without decoding any.</summary>
@@ -32,18 +29,18 @@ internal sealed unsafe class FramePlanner(
     private readonly bool _wantsKeyframe = still.IsKeyframe;
     private readonly TrackTime _time = VideoProbe.Locate(source.Span, (double)still.Second);
 
-    /// <summary>The error if not even a keyframe can be shown within the budget.</summary>
-    public static ImageDecodeException TooDistant() =>
-        new(ConversionFailure.TooManyFrames, "The video has no keyframe near that time that can be decoded alone.");
+    /// <summary>The error for a frame that exceeds the budget.</summary>
+    public static ImageDecodeException TooDistant() => new(
+        ConversionFailure.TooManyFrames,
+        "The frame is too far from its keyframe to be decoded within Worker:Pool:ConversionTimeout, Limits:FramesMax "
+        + "and Limits:MemoryBytesMax.");
 
-    /// <summary>Falls back to the keyframe if the frame exceeds the budget, or if an excerpt omits it.</summary>
-    /// <exception cref="ImageDecodeException">No frame can be decoded within the budget.</exception>
+    /// <exception cref="ImageDecodeException">The frame is missing or exceeds the budget.</exception>
     public FramePlan Plan()
     {
         var time = ToTicks(_time.Second);
-        if (!_wantsKeyframe && Find(time, time) is { } exact && budget.Allows(exact, track)) return exact;
-        var keyframe = Find(time, ToTicks(_time.Start)) ?? throw Incomplete();
-        return budget.Allows(keyframe, track) ? keyframe with { IsFallback = !_wantsKeyframe } : throw TooDistant();
+        var plan = Find(time, _wantsKeyframe ? ToTicks(_time.Start) : time) ?? throw Incomplete();
+        return budget.Allows(plan, track) ? plan : throw TooDistant();
     }
 
     private static ImageDecodeException Incomplete() => ImageDecodeException.Damaged("video");

@@ -13,6 +13,7 @@ internal static unsafe class FrameWriter
     private const int Rgb48BigEndian = 34;
     private const int Rgba = 26;
     private const int Rgba64BigEndian = 104;
+    private const int PlanesMax = 4;
 
     // Bicubic, with interpolated chroma and exact rounding, and the same result on every processor.
     private const int ScalerFlags = 0x4 | 0x2000 | 0x40000 | 0x80000;
@@ -54,8 +55,13 @@ internal static unsafe class FrameWriter
     private static void Convert(
         Frame* frame, FrameColor color, byte* pixels, int stride, (int Width, int Height) size, int format)
     {
+        // Of an interlaced frame, only the even rows are used. Otherwise, anything that moves would be combed.
+        var step = frame->IsInterlaced ? 2 : 1;
+        var height = (frame->Height + step - 1) / step;
+        var sourceStrides = stackalloc int[PlanesMax];
+        for (var i = 0; i < PlanesMax; i++) sourceStrides[i] = step * ((int*)((nint)frame + Frame.StridesAt))[i];
         var scaler = sws_getContext(
-            frame->Width, frame->Height, frame->PixelFormat, size.Width, size.Height, format, ScalerFlags, 0, 0, 0);
+            frame->Width, height, frame->PixelFormat, size.Width, size.Height, format, ScalerFlags, 0, 0, 0);
         if (scaler == 0) throw ImageDecodeException.Unsupported("The pixel format of the video is not supported.");
         // Some pixel formats imply the full range.
         _ = sws_getColorspaceDetails(
@@ -66,7 +72,7 @@ internal static unsafe class FrameWriter
             brightness, contrast, saturation);
         var planes = stackalloc byte*[] { pixels, null, null, null };
         var strides = stackalloc int[] { stride, 0, 0, 0 };
-        var rows = sws_scale(scaler, (nint)frame, (nint)frame + Frame.StridesAt, 0, frame->Height, planes, strides);
+        var rows = sws_scale(scaler, (nint)frame, (nint)sourceStrides, 0, height, planes, strides);
         sws_freeContext(scaler);
         if (rows != size.Height) throw ImageDecodeException.Damaged("video");
     }

@@ -47,7 +47,7 @@ internal static class VideoRequests
             var transform = request.Transform with { Format = request.Transform.GetOutputFormat(header.Format) };
             var outcome = convert(request with { Source = png, Transform = transform }, HeaderProbe.Read(png).Value!);
             if (outcome.Image is not { } image) return outcome;
-            if (!isInspection) return ConversionOutcome.From(WithSource(image, header, plan), default);
+            if (!isInspection) return ConversionOutcome.From(WithSource(image, header), default);
             found = ImageMetadata.Read(image.Bytes.Span)!;
         }
         using var edited = new VideoDemuxer(request.Source, header.Format, appliesEdits: true);
@@ -70,10 +70,10 @@ internal static class VideoRequests
             : FrameWriter.ToPng(frame, decoder.GetColor(height), track);
     }
 
-    private static ConvertedImage WithSource(ConvertedImage image, ImageHeader source, FramePlan plan) =>
+    private static ConvertedImage WithSource(ConvertedImage image, ImageHeader source) =>
         new(image.Bytes, image.Format, image.Width, image.Height, image.Frames, source, release: null)
         {
-            Warnings = image.Warnings | (plan.IsFallback ? ImageWarnings.VideoKeyframe : ImageWarnings.None),
+            Warnings = image.Warnings,
             Route = image.Route,
         };
 }

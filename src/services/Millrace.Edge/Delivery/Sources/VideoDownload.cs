@@ -42,14 +42,6 @@ internal sealed class VideoDownload
             await waiting.WaitAsync(Math.Min(head.Length, download.Budget) + FramingBytes, cancellationToken);
         var (stills, tooLarge) = (read.Stills, ExceedsBudget(read));
         var other = await download.CollectAsync(stills, tooLarge);
-        if (other == tooLarge && stills.Any(still => !still.IsKeyframe))
-        {
-            // The kernel notices that a frame is missing, and uses the keyframe with a warning.
-            stills = [.. stills.Select(still => still with { IsKeyframe = true })];
-            // The frames of one still can have used up the budget for the keyframes of the others.
-            if (stills.Distinct().Skip(1).Any()) download = new(read, head, fetch);
-            other = await download.CollectAsync(stills, tooLarge);
-        }
         if (other is null && read.IsWide)
         {
             download._excerpt.Widen(download.Budget);
@@ -117,7 +109,7 @@ internal sealed class VideoDownload
 
     private static SourceFetchResult.Failed ExceedsBudget(SourceRead read) => TooManyBytes(
         $"The frame needs more than {FormatLimit(read)} bytes or {VideoExcerpt.PartsMax} ranges of the video. "
-        + "Request an earlier time, or use an MP4 without fragments or a WebM with cues.");
+        + "Request a keyframe (vtk) or an earlier time, or use an MP4 without fragments or a WebM with cues.");
 
     private static SourceFetchResult.Failed TooManyBytes(string detail) =>
         new(new(ProblemKinds.TooManyBytes, detail), SourceFailure.Rejected);

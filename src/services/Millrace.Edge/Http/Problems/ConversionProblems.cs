@@ -12,7 +12,7 @@ internal static class ConversionProblems
         [ProblemKinds.UnsupportedFormat] = "",
         [ProblemKinds.Damaged] = "Check that the video is complete and plays. If it does, request another time.",
         [ProblemKinds.TooManyPixels] = "Use a video with smaller dimensions.",
-        [ProblemKinds.TooManyFrames] = "Request another time, or encode the video with more keyframes.",
+        [ProblemKinds.TooManyFrames] = OtherFrame + " Or encode the video with more keyframes.",
         [ProblemKinds.KernelDeadline] = OtherFrame,
         [ProblemKinds.KernelOutOfMemory] = OtherFrame,
         [ProblemKinds.Quarantined] = OtherFrame + " If that fails too, encode the video again.",
