@@ -16,11 +16,35 @@ public sealed class PaletteTests(Kernels kernels)
         Raster.Paint(300, 200, (x, y) => y * 2 + (x % 50) > 300 - x ? Inks[x / 50 % 4] : Inks[0]);
 
     [Fact]
+    public async Task Auto_WithAScaledPaletteSource_IsLossless()
+    {
+        var source = Raster.Paint(300, 200, (x, y) => Inks[((x * x) + (y * y)) / 900 % 4]).Encode(MagickFormat.Png8);
+
+        ImageComparison.AssertMatches(
+            await kernels.RasterAsync(source, "width=70&palette=false"), await kernels.RasterAsync(source, "width=70"),
+            Tolerance.Exact);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("dpi=300")]
+    [InlineData("progressive=true")]
+    [InlineData("metadata=keep")]
+    [InlineData("effort=0")]
+    public async Task Auto_With256FaintColors_IsLossless(string query)
+    {
+        var source = Raster.Paint(
+            64, 64, (x, y) => new Color((byte)(x % 4), (byte)(250 + (y % 4)), (byte)(x / 16), (byte)(y / 16)));
+
+        Assert.Equal(0, (await kernels.RasterAsync(source.Png(), query)).Error(source));
+    }
+
+    [Fact]
     public async Task PaletteSource_WhenScaled_KeepsPalette()
     {
         var source = Chart.Encode(MagickFormat.Png8);
 
-        var small = await kernels.ConvertAsync(source, "width=270");
+        var small = await kernels.ConvertAsync(source, "width=270&palette=source");
         var large = await kernels.ConvertAsync(source, "width=270&palette=false");
 
         Assert.Equal((PaletteKind, 2), (small.Bytes[25], large.Bytes[25]));

@@ -3,10 +3,7 @@ namespace Millrace.Imaging.Transforms;
 /// <summary>Specifies when PNG output uses a palette, which reduces the file to about a third of its size.</summary>
 public enum PaletteUse
 {
-    /// <summary>
-    /// Uses a palette if the image has at most 256 colors. More colors are allowed if the source image had a palette,
-    /// because scaling adds intermediate colors. This is the default.
-    /// </summary>
+    /// <summary>Uses a palette if the image has at most 256 colors, so nothing is lost. This is the default.</summary>
     Auto,
 
     /// <summary>Always uses a palette. Colors that do not fit are replaced with the nearest palette color.</summary>

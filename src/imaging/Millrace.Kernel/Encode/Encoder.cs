@@ -65,7 +65,11 @@ internal static class Encoder
 
     private static void PrepareMetadata(WorkingImage picture, Transform transform, ImageFormat format)
     {
-        if (transform.Metadata == MetadataPolicy.Keep) picture.ApplyToHeader(SourceMetadata.RemoveEmbeddedMedia);
+        if (transform.Metadata == MetadataPolicy.Keep)
+        {
+            picture.ApplyToHeader(SourceMetadata.RemoveEmbeddedMedia);
+            XmpDimensions.Update(picture);
+        }
         if (transform.Metadata == MetadataPolicy.Copyright)
             picture.Notices ??= SourceMetadata.ReadNotices(picture.Image);
         if (picture.Frames > 1) FrameTiming.Apply(picture, format);

@@ -74,7 +74,7 @@ internal static class VipsEncoder
             q: transform.Quality, lossless: transform.Lossless, effort: EncodingDefaults.WebpEffort(effort),
             nearLossless: transform.NearLossless && !transform.Lossless, keep: keep);
         if (picture.Frames > 1) WebpWriter.DeclareTransparentBorder(webp);
-        return webp;
+        return WebpWriter.RemoveExifPrefix(webp);
     }
 
     private static byte[] EncodeAvif(Image image, Transform transform, int effort, Enums.ForeignKeep keep)
@@ -119,17 +119,20 @@ internal static class VipsEncoder
                 keep: keep);
         }
         var isPlain = IsPlain(image, transform, keep) && compression > 0;
-        if (isPlain && PngPalette.FindColors(image, transform.Palette) is { } palette)
-            return PlainPng.EncodeIndexed(image, palette, compression);
-        var hasPalette = image.Format == Enums.BandFormat.Uchar && PngPalette.ShouldUse(image, transform.Palette);
-        // Filters do not help with palette indices or without compression.
-        if (hasPalette || compression == 0)
-        {
-            return image.PngsaveBuffer(
-                compression: compression, interlace: transform.Progressive, filter: Enums.ForeignPngFilter.None,
-                palette: hasPalette, keep: keep);
-        }
+        var isEightBits = image.Format == Enums.BandFormat.Uchar;
+        var exact = isEightBits ? PngPalette.FindColors(image, transform.Palette) : null;
+        if (isPlain && exact is not null) return PlainPng.EncodeIndexed(image, exact, compression);
+        if (isEightBits && PngPalette.AllowsLoss(image, transform.Palette)) return SaveUnfiltered(hasPalette: true);
+        // The quantizer of libvips can change colors even if all of them fit.
+        if (exact is not null && SaveUnfiltered(hasPalette: true) is var png && PngPalette.IsExact(png, image))
+            return png;
+        if (compression == 0) return SaveUnfiltered(hasPalette: false);
         return isPlain ? EncodePlainPng(image, transform, compression) : SavePng(image, transform, compression, keep);
+
+        // Filters do not help with palette indices or without compression.
+        byte[] SaveUnfiltered(bool hasPalette) => image.PngsaveBuffer(
+            compression: compression, interlace: transform.Progressive, filter: Enums.ForeignPngFilter.None,
+            palette: hasPalette, keep: keep);
     }
 
     private static byte[] EncodePlainPng(Image image, Transform transform, int level) => PngFilters.Encode(

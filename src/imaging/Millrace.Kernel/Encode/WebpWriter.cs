@@ -73,6 +73,19 @@ internal static class WebpWriter
             webp[FeaturesAt] |= (byte)Features.Alpha;
     }
 
+    /// <summary>Removes the name of JPEG's Exif segment, which libvips also writes into the EXIF chunk.</summary>
+    public static byte[] RemoveExifPrefix(byte[] webp)
+    {
+        var prefix = "Exif\0\0"u8;
+        var exif = FindChunk(webp, "EXIF"u8);
+        if (!exif.StartsWith(prefix)) return webp;
+        webp.AsSpan().Overlaps(exif, out var at);
+        byte[] shorter = [.. webp.AsSpan(0, at), .. webp.AsSpan(at + prefix.Length)];
+        BinaryPrimitives.WriteInt32LittleEndian(shorter.AsSpan(at - 4), exif.Length - prefix.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(shorter.AsSpan(4), shorter.Length - 8);
+        return shorter;
+    }
+
     /// <summary>Returns the body of the first chunk with a name in a valid file, or an empty span.</summary>
     public static Span<byte> FindChunk(Span<byte> webp, scoped ReadOnlySpan<byte> name)
     {
