@@ -3,6 +3,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Gif;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Webp;
 
 namespace Millrace.Imaging.Tests.Formats;
@@ -84,7 +85,8 @@ public sealed class HeaderProbeFuzzTests
         var repaired = header.Format switch
         {
             ImageFormat.Jpeg => JpegRepair.Apply(bytes),
-            ImageFormat.Gif => GifRepair.Apply(bytes),
+            ImageFormat.Gif => GifCanvas.InsertFrame(GifRepair.Apply(bytes)) ?? bytes,
+            ImageFormat.Tiff => RelabelTiff(bytes),
             ImageFormat.Webp => WebpRepair.Apply(bytes),
             _ => bytes,
         };
@@ -92,6 +94,14 @@ public sealed class HeaderProbeFuzzTests
         var again = HeaderProbe.Read(repaired).Value;
         Assert.Equal((header.Format, header.Width, header.Height), (again?.Format, again?.Width, again?.Height));
         if (header.Format == ImageFormat.Jpeg) Assert.Same(repaired, JpegRepair.Apply(repaired));
+    }
+
+    // Relabeling changes the declared dimensions, so its result is not compared.
+    private static byte[] RelabelTiff(byte[] bytes)
+    {
+        var pages = TiffLayout.ReadPages(bytes, first: 0, count: 3).FindAll(page => TiffSupport.Check(page) is null);
+        Assert.Equal(bytes.Length, TiffRelabeling.Apply(bytes, pages).Length);
+        return bytes;
     }
 
     /// <summary>Applies one to eight bit flips, overwrites, truncations or splices.</summary>

@@ -26,15 +26,29 @@ public sealed class AnimatedAvifTests(Kernels kernels)
     }
 
     [Theory]
-    [InlineData("", "format=gif&frames=2", 2, ImageWarnings.None)]
-    [InlineData("", "format=jpeg", 1, ImageWarnings.None)]
-    [InlineData(" --irot 1", "format=gif", 1, ImageWarnings.AvifAnimation)]
-    public async Task Convert_WarnsOnlyIfRequestedFramesAreLost(
-        string options, string query, int frames, ImageWarnings warnings)
-    {
-        using var image = (await kernels.TryAsync(Create("--yuv 444" + options, 255), query)).Image;
+    [InlineData("format=gif&frames=2", 2)]
+    [InlineData("format=jpeg", 1)]
+    public async Task Convert_ReturnsTheRequestedFrames(string query, int frames) =>
+        Assert.Equal(frames, (await kernels.ConvertAsync(Create("--yuv 444", 255), query)).Frames);
 
-        Assert.Equal((frames, warnings), (image!.Frames, image.Warnings));
+    [Theory]
+    [InlineData("--irot 1")]
+    [InlineData("--crop 4,2,30,20 --irot 3 --imir 1")]
+    public async Task Convert_WithGeometry_AppliesItToEveryFrame(string options)
+    {
+        Raster[] stored =
+            [.. Colors.Select(color => Raster.Paint(40, 24, (x, y) => x < 12 && y < 8 ? ColorAssert.White : color))];
+
+        var result = await kernels.ConvertAsync(
+            Encoders.Avif(stored, "--yuv 444 " + options), "format=webp&lossless=true");
+
+        var frames = Raster.Frames(result.Bytes);
+        Assert.Equal(stored.Length, frames.Count);
+        foreach (var (frame, original) in frames.Zip(stored))
+        {
+            var still = await kernels.RasterAsync(Encoders.Avif([original], "--yuv 444 " + options), "format=png");
+            ImageComparison.AssertMatches(still, frame, Tolerance.Rounding);
+        }
     }
 
     [Fact]

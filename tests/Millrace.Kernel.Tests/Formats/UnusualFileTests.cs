@@ -1,6 +1,4 @@
-using ImageMagick;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Tests.Samples;
 
 namespace Millrace.Kernel.Tests.Formats;
@@ -26,20 +24,11 @@ public sealed class UnusualFileTests(Kernels kernels)
     [Trait("Suite", "engines")]
     public async Task Pdf_WithCyrillicInAMissingFont_GivesAWarning()
     {
-        using var image = (await kernels.TryAsync(PdfFile.WithGlyphs("Absent", "/afii10024/afii10049"), "")).Image;
+        var pdf = PdfFile.WithGlyphs("Absent", "/afii10024/afii10049");
+
+        using var image = (await kernels.TryAsync(pdf, "on-damage=keep")).Image;
 
         Assert.Equal(ImageWarnings.PdfFont, image!.Warnings);
-    }
-
-    [Fact]
-    public async Task Tiff_With4BitGrayAndAlpha_IsUnsupported()
-    {
-        using var image = Raster.Paint(16, 16, (x, y) => new Color(17, 17, 17, (byte)(17 * ((x + y) % 16)))).ToMagick();
-        (image.ColorType, image.Depth) = (ColorType.GrayscaleAlpha, 4);
-
-        var outcome = await kernels.TryAsync(image.ToByteArray(MagickFormat.Tiff), "format=png");
-
-        Assert.Equal(ConversionFailure.UnsupportedFormat, outcome.Failure);
     }
 
     // The file ends with the checksums of the compressed data and of its chunk, and with an empty chunk.

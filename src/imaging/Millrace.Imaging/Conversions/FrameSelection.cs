@@ -14,12 +14,21 @@ public static class FrameSelection
         ? throw new ArgumentException("The format 'auto' must be resolved first.", nameof(transform))
         : transform.Format.Explicit ?? source.ToOutputFormat();
 
+    /// <summary>Names the output format if the source's own would lose its animation.</summary>
+    public static Transform KeepAnimation(this Transform transform, ImageHeader source)
+    {
+        var format = FormatNegotiation.GetDefault(transform, source);
+        return transform.Format == OutputFormat.Source && format != source.Format.ToOutputFormat()
+            ? CanonicalTransform.WithFormat(transform, format)
+            : transform;
+    }
+
     /// <summary>Returns the maximum number of source frames or pages that are decoded.</summary>
     public static int GetMaxDecodedFrames(this Transform transform, ImageFormat source) => source switch
     {
         _ when transform.GetMaxOutputFrames(source) is var made and > 1 => made,
         // An animation frame depends on all earlier frames, whereas TIFF pages are independent.
-        ImageFormat.Gif or ImageFormat.Webp => transform.Page + transform.Pages,
+        _ when source.Info().MayBeAnimated => transform.Page + transform.Pages,
         ImageFormat.Tiff => transform.Pages,
         _ => 1,
     };
@@ -39,7 +48,8 @@ public static class FrameSelection
     /// </summary>
     public static (int First, int Count)? GetPageRange(this Transform transform, ImageHeader source)
     {
-        var hasPages = source.Format.SupportsAnimation() || source.Format == ImageFormat.Tiff;
+        var isAnimation = source.Frames > 1 && source.Format.Info().MayBeAnimated;
+        var hasPages = isAnimation || source.Format.SupportsAnimation() || source.Format == ImageFormat.Tiff;
         return hasPages && transform is not { Page: 0, Pages: 1 } && transform.GetMaxOutputFrames(source.Format) == 1
             ? (transform.Page, Math.Clamp(source.Frames - transform.Page, 1, transform.Pages))
             : null;

@@ -37,6 +37,15 @@ public static class FormatNegotiation
         return null;
     }
 
+    /// <summary>
+    /// Returns the format of a result whose request names none. Millrace cannot write an animated AVIF, and every
+    /// browser that shows one also shows WebP.
+    /// </summary>
+    public static ImageFormat GetDefault(Transform transform, ImageHeader source) =>
+        source.Format == ImageFormat.Avif && IsAnimated(transform, source)
+            ? ImageFormat.Webp
+            : source.Format.ToOutputFormat();
+
     /// <summary>Returns the source's default output format if the client can display it, or the fallback.</summary>
     public static ImageFormat KeepIfDisplayable(AcceptHeader accept, Transform transform, ImageHeader source)
     {

@@ -48,11 +48,13 @@ internal static class ImageInspector
 
     private static ImageMetadata InspectRaster(byte[] bytes, ImageHeader header, InfoRequest request)
     {
-        var (readable, inner) = ExternalCodecs.Open(bytes, header, framesUsed: 1);
-        var small = Small with { Page = request.Page };
+        var small = Small with { Page = request.Page, FramesMax = 1 };
+        var (readable, inner) = ExternalCodecs.Open(bytes, header, framesUsed: 1, small.GetPageRange(header));
         var isSelected = small.GetPageRange(inner) is not null;
         var options = isSelected ? FormattableString.Invariant($"page={request.Page}") : "";
-        using var image = Image.NewFromBuffer(readable, options, Enums.Access.Sequential);
+        using var image = inner.Format is ImageFormat.Gif or ImageFormat.Tiff
+            ? SourceNormalizer.Create(readable, inner, pixels: null, small).Describe()
+            : Image.NewFromBuffer(readable, options, Enums.Access.Sequential);
         var found = Read(image, request);
         if (isSelected) found = found with { Width = image.Width, Height = image.Height };
         if (request.Parts.HasFlag(InfoParts.Transparency))

@@ -97,7 +97,7 @@ internal sealed class SourceScaler(
 
     private WorkingImage Render(Transform transform, ImageFormat format, IReadOnlyList<FaceBox> faces)
     {
-        var source = VectorRenderer.Open(bytes, header.Format, transform.Page);
+        var source = VectorRenderer.Open(bytes, header.Format, transform.Page, transform.Pages);
         _sources.Add(source);
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, format, result);
         return VectorScaler.Scale(
@@ -132,14 +132,18 @@ internal sealed class SourceScaler(
             $"{sideMax} pixels per side and {limits.OutputPixelsMax / 1e6:0.0} million pixels in total");
         return new(
             ConversionFailure.OutputTooLarge,
-            $"The output would be {found}. The limit for {format.Title()} is {allowed}.");
+            $"The output would be {found}. The limit for {format.Title()} is {allowed} "
+            + "(Limits:OutputSideMax, Limits:OutputPixelsMax).");
     }
 
     private ImageDecodeException? CheckMemory(long needed, ConversionFailure failure)
     {
         if (needed <= limits.MemoryBytesMax) return null;
         var found = FormattableString.Invariant($"The conversion needs about {needed / 1e9:0.0} GB of memory; ");
-        var allowed = FormattableString.Invariant($"the limit is {limits.MemoryBytesMax / 1e9:0.0} GB. ");
-        return new(failure, found + allowed + "Request a smaller size or another format, or remove the crop.");
+        var allowed = FormattableString.Invariant($"the limit is {limits.MemoryBytesMax / 1e9:0.0} GB ");
+        return new(
+            failure,
+            found + allowed + "(Limits:MemoryBytesMax, Worker:Pool:LargeMemoryBytesMax). "
+            + "Request a smaller size or another format, or remove the crop.");
     }
 }

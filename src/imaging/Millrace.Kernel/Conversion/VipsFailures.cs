@@ -1,7 +1,6 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
-using Millrace.Imaging.Formats.Tiff;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;
@@ -39,13 +38,6 @@ internal static class VipsFailures
             return ConversionOutcome.From(
                 ConversionFailure.TooManyBytes,
                 "The SVG has too many references or nested layers to be drawn. Simplify the drawing.");
-        }
-
-        if (format == ImageFormat.Tiff && TiffLayout.Read(source) is { BitsPerSample: < 8, HasExtraSamples: true })
-        {
-            return ConversionOutcome.From(
-                ConversionFailure.UnsupportedFormat,
-                "A TIFF with transparency and fewer than 8 bits per channel is not supported. Save it with 8 bits.");
         }
 
         var library = "libvips " + Vips.GetVersion();

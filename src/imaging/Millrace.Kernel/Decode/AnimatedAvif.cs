@@ -9,24 +9,23 @@ namespace Millrace.Kernel.Decode;
 /// <summary>Decodes animated AVIF with dav1d. libvips reads only the still image.</summary>
 internal static class AnimatedAvif
 {
-    /// <summary>Returns whether a transform uses several frames of an AVIF.</summary>
-    public static bool IsNeeded(ImageHeader header, int framesUsed) =>
-        header.Format == ImageFormat.Avif && Math.Min(header.Frames, framesUsed) > 1;
-
-    public static bool CanDecode(byte[] bytes) =>
-        OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput) && HeifGeometry.Extract(bytes) is null;
-
-    /// <summary>Decodes the first frames to an <see cref="AnimationFile"/>.</summary>
+    /// <summary>Decodes frames to an <see cref="AnimationFile"/>.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static byte[] Decode(byte[] bytes, ImageHeader header, int framesMax)
+    public static byte[] Decode(byte[] bytes, ImageHeader header, FrameRange frames)
     {
-        var frames = Math.Min(header.Frames, framesMax);
-        var (color, alpha) = (AvifTrack.Read(bytes, false, frames)!, AvifTrack.Read(bytes, true, frames));
+        if (!OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput))
+        {
+            throw ImageDecodeException.Unsupported(
+                "Animated AVIF needs the dav1d library, which the operator must install. Without it, request only the "
+                + "first frame.");
+        }
+        var (color, alpha) = (AvifTrack.Read(bytes, false, frames.End)!, AvifTrack.Read(bytes, true, frames.End));
         var (declared, isPremultiplied) = (HeaderProbe.ReadAvifCodePoints(bytes), HeifItems.IsPremultiplied(bytes));
         var file = new AnimationFile(header.Width, header.Height, frames);
         Decode(color, (picture, frame) => WriteColors(picture, declared ?? picture.Color, file.GetFrame(frame)));
         if (alpha is not null)
             Decode(alpha, (picture, frame) => WriteAlpha(picture, isPremultiplied, file.GetFrame(frame)));
+        if (HeifGeometry.Extract(bytes) is var (geometry, _)) file = file.Apply(geometry);
         return file.Write(color.Durations, color.Plays, AnimationFile.ReadProfile(bytes, ImageFormat.Avif));
 
         void Decode(AvifTrack track, Action<DecodedTile, int> write)
@@ -35,7 +34,8 @@ internal static class AnimatedAvif
             var isDecoded = Dav1dDecoder.Decode(track.Samples, header.PixelsPerFrame, picture =>
             {
                 if ((picture.Width, picture.Height) != (header.Width, header.Height)) return false;
-                write(picture, frame++);
+                if (frame >= frames.First) write(picture, frame);
+                frame++;
                 return true;
             });
             if (!isDecoded) throw ImageDecodeException.Damaged("AVIF");

@@ -1,5 +1,4 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Pixels;
 using NetVips;
 using Sdcb.SimdCodecs.Png;
@@ -16,22 +15,17 @@ internal static class AnimatedPng
     private const string Profile = "icc-profile-data";
     private const string Loops = "loop";
 
-    /// <summary>Returns whether the frames that a transform uses differ from the image that libvips reads.</summary>
-    public static bool IsNeeded(byte[] bytes, ImageHeader header, int framesUsed) =>
-        header.Format == ImageFormat.Png
-        && (Math.Min(header.Frames, framesUsed) > 1 || HeaderProbe.HasPngPoster(bytes));
-
-    /// <summary>Decodes the first frames to an <see cref="AnimationFile"/>.</summary>
-    /// <param name="framesMax">The maximum number of frames to decode.</param>
+    /// <summary>Decodes frames to an <see cref="AnimationFile"/>.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static byte[] Decode(byte[] bytes, int framesMax)
+    public static byte[] Decode(byte[] bytes, FrameRange frames)
     {
         var animation = new PngAnimationDecoder(bytes);
-        var durations = new double[Math.Min(animation.FrameCount, framesMax)];
-        var file = new AnimationFile(animation.CanvasWidth, animation.CanvasHeight, durations.Length);
+        var durations = new double[frames.End];
+        var file = new AnimationFile(animation.CanvasWidth, animation.CanvasHeight, frames);
         for (var i = 0; i < durations.Length; i++)
         {
-            if (!animation.TryDecodeNextFrame(file.GetFrame(i), out var frame))
+            // Earlier frames are decoded too, and then overwritten.
+            if (!animation.TryDecodeNextFrame(file.GetFrame(Math.Max(i, frames.First)), out var frame))
                 throw ImageDecodeException.Damaged("PNG");
             durations[i] = frame.Delay.TotalMilliseconds;
         }

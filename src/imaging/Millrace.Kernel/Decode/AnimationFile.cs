@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Pixels;
 using NetVips;
@@ -12,12 +13,14 @@ internal sealed class AnimationFile
 
     private readonly int _width;
     private readonly int _height;
+    private readonly FrameRange _frames;
     private readonly byte[] _pixels;
 
-    public AnimationFile(int width, int height, int frames)
+    public AnimationFile(int width, int height, FrameRange frames)
     {
-        var bytes = (long)width * height * Rgba * frames;
-        if (bytes > Array.MaxLength || (frames > 1 && Math.Max(width, height) > ImageFormat.Webp.SideMax()))
+        _frames = frames;
+        var bytes = (long)width * height * Rgba * frames.Count;
+        if (bytes > Array.MaxLength || (!IsStill && Math.Max(width, height) > ImageFormat.Webp.SideMax()))
         {
             throw ImageDecodeException.Unsupported(
                 "The animation is too large to decode. Request only its first frame.");
@@ -25,6 +28,10 @@ internal sealed class AnimationFile
 
         (_width, _height, _pixels) = (width, height, new byte[bytes]);
     }
+
+    private bool IsStill => _frames.IsStacked || _frames.Count == 1;
+
+    private int FrameBytes => _width * _height * Rgba;
 
     /// <summary>Returns the profile of a source's still image. A grayscale profile does not apply to RGBA.</summary>
     public static byte[]? ReadProfile(byte[] bytes, ImageFormat format)
@@ -34,18 +41,32 @@ internal sealed class AnimationFile
         return still.Bands >= 3 ? Colors.GetProfile(still) : null;
     }
 
-    public Span<byte> GetFrame(int index) => _pixels.AsSpan(index * _width * _height * Rgba, _width * _height * Rgba);
+    /// <param name="index">The position of the frame in the source.</param>
+    public Span<byte> GetFrame(int index) => _pixels.AsSpan((index - _frames.First) * FrameBytes, FrameBytes);
+
+    /// <summary>Returns a copy whose frames are cropped, rotated and mirrored.</summary>
+    public AnimationFile Apply(HeifGeometry geometry)
+    {
+        var grid = new PixelGrid(_width, _height, 0, Rgba, _width * Rgba).Apply(geometry);
+        var (changed, rowBytes) = (new AnimationFile(grid.Width, grid.Height, _frames), grid.Width * Rgba);
+        for (var index = _frames.First; index < _frames.End; index++)
+        {
+            for (var y = 0; y < grid.Height; y++)
+                grid.CopyRow(GetFrame(index), y, changed.GetFrame(index).Slice(y * rowBytes, rowBytes));
+        }
+        return changed;
+    }
 
     /// <summary>
-    /// Returns one frame as an uncompressed PNG, and several as a lossless WebP, in which identical consecutive frames
-    /// are merged and their delays are added.
+    /// Returns a still image as an uncompressed PNG, and an animation as a lossless WebP, in which identical
+    /// consecutive frames are merged and their delays are added.
     /// </summary>
     /// <param name="durations">The duration of each frame, in milliseconds.</param>
     /// <param name="plays">The number of times that the animation plays, or 0 for an endless loop.</param>
     public byte[] Write(IReadOnlyList<double> durations, int plays, byte[]? profile)
     {
-        if (durations.Count == 1) return PngWriter.Write(_pixels, _width, _height, Rgba, profile);
-        using var image = Image.NewFromMemory(_pixels, _width, _height * durations.Count, Rgba, Enums.BandFormat.Uchar);
+        if (IsStill) return PngWriter.Write(_pixels, _width, _height * _frames.Count, Rgba, profile);
+        using var image = Image.NewFromMemory(_pixels, _width, _height * _frames.Count, Rgba, Enums.BandFormat.Uchar);
         using var animated = image.Mutate(mutable =>
         {
             mutable.Set(GValue.GIntType, "page-height", _height);

@@ -86,16 +86,26 @@ internal static class ExternalCodecs
 
     /// <summary>Returns a file that libvips can load: either the original or an intermediate file.</summary>
     /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
+    /// <param name="pages">The frames that a still result uses. An intermediate file contains only these.</param>
     /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
-    public static (byte[] Bytes, ImageHeader Header) Open(byte[] bytes, ImageHeader header, int framesUsed)
+    public static (byte[] Bytes, ImageHeader Header) Open(
+        byte[] bytes, ImageHeader header, int framesUsed, (int First, int Count)? pages = null)
     {
         if (header.Format is ImageFormat.Avif or ImageFormat.Heic) bytes = HeifRepair.Apply(bytes);
-        var isAnimated = AnimatedPng.IsNeeded(bytes, header, framesUsed)
-            || (AnimatedAvif.IsNeeded(header, framesUsed) && AnimatedAvif.CanDecode(bytes));
+        var frames = pages is var (first, count)
+            ? new FrameRange(first, count, IsStacked: true)
+            : new FrameRange(0, Math.Min(header.Frames, framesUsed), IsStacked: false);
+        // libvips reads only the still image of these formats, which in a PNG need not be the first frame.
+        var isAnimated = header.Format switch
+        {
+            ImageFormat.Png => frames.End > 1 || HeaderProbe.HasPngPoster(bytes),
+            ImageFormat.Avif => frames.End > 1,
+            _ => false,
+        };
         if (header.Format.Info().HasVipsLoader && !isAnimated) return (bytes, header);
         try
         {
-            var decoded = Decode(bytes, header, framesUsed);
+            var decoded = Decode(bytes, header, frames);
             return HeaderProbe.Read(decoded).Value is { } inner
                 ? (decoded, inner)
                 : throw ImageDecodeException.Damaged(header.Format.Title());
@@ -122,12 +132,12 @@ internal static class ExternalCodecs
         $"{format.Title()} input is not available on this server. The operator must install a working decoder: "
         + KernelBuild.GetDecoderInstallCommand(format) + ".");
 
-    private static byte[] Decode(byte[] bytes, ImageHeader header, int framesUsed) => header.Format switch
+    private static byte[] Decode(byte[] bytes, ImageHeader header, FrameRange frames) => header.Format switch
     {
         _ when header.Format.IsVideo() => throw ImageDecodeException.Unsupported("A video can only be the source."),
         _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
-        ImageFormat.Png => AnimatedPng.Decode(bytes, framesUsed),
-        ImageFormat.Avif => AnimatedAvif.Decode(bytes, header, framesUsed),
+        ImageFormat.Png => AnimatedPng.Decode(bytes, frames),
+        ImageFormat.Avif => AnimatedAvif.Decode(bytes, header, frames),
         ImageFormat.Heic => HeicDecoder.Decode(bytes, header),
         ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
         ImageFormat.Bmp => BmpReader.Decode(bytes),

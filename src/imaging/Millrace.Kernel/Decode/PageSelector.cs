@@ -17,12 +17,11 @@ internal static class PageSelector
     /// <param name="options">The base options for the libvips loader.</param>
     public static Image? Open(SourceNormalizer source, ImageHeader header, Transform transform, string options)
     {
-        if (transform.GetPageRange(header) is (var first, var count))
+        if (transform.GetPageRange(header) is (_, var count))
         {
-            return header.Format == ImageFormat.Tiff
-                ? StackPages(source, first, count, options)
-                : RemoveAnimationFields(
-                    source.Apply(Image.NewFromBuffer(source.Bytes, $"{options},page={first},n={count}")));
+            if (header.Format == ImageFormat.Tiff && count > 1) return StackPages(source, count, options);
+            var pages = Image.NewFromBuffer(source.Bytes, $"{options}{source.GetPageOption()},n={count}");
+            return RemoveAnimationFields(source.Apply(pages));
         }
         return transform.Thumbnail && header.Format == ImageFormat.Avif
             ? source.Apply(Image.NewFromBuffer(source.Bytes, options + ",thumbnail=true"))
@@ -30,16 +29,18 @@ internal static class PageSelector
     }
 
     // Load the pages one by one, because libvips cannot load pages of different sizes together.
-    private static Image StackPages(SourceNormalizer source, int first, int count, string options)
+    private static Image StackPages(SourceNormalizer source, int count, string options)
     {
         var pages = new List<WorkingImage>(count);
         try
         {
-            for (var page = first; page < first + count; page++)
+            for (var page = 0; page < count; page++)
             {
-                var image = Image.NewFromBuffer(source.Bytes, $"{options},page={page}");
-                pages.Add(new WorkingImage(source.Apply(image), frames: 1));
-                pages[^1].Apply(Colors.ToEightBits);
+                var image = Image.NewFromBuffer(source.Bytes, options + source.GetPageOption(page));
+                pages.Add(new WorkingImage(source.Apply(image, page), frames: 1));
+                // Each page can have its own profile.
+                var hasOtherColors = Colors.NeedsIccTransform(pages[^1].Image, Transform.None);
+                pages[^1].Apply(hasOtherColors ? Colors.ToSrgb : Colors.ToEightBits);
                 pages[^1].Apply(Colors.ToRgb);
             }
             if (pages.Exists(page => page.Image.HasAlpha())) pages.ForEach(page => page.Apply(Colors.WithAlpha));

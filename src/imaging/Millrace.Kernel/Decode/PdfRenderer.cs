@@ -7,40 +7,44 @@ using static Millrace.Kernel.Decode.PdfLibrary;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Renders a PDF page, with its annotations and form fields, on white. One point is one pixel.</summary>
+/// <summary>
+/// Renders PDF pages below each other, with their annotations and form fields, on white. One point is one pixel.
+/// </summary>
 internal sealed unsafe class PdfRenderer : VectorRenderer
 {
     private const uint White = 0xFFFF_FFFF;
     private const int Rgb = 3;
 
+    private readonly List<(nint Handle, VectorArea Area)> _pages = [];
+
     // PDFium reads the file in place until the document is closed.
     private GCHandle _file;
     private nint _document;
     private nint _form;
-    private nint _page;
     private VectorArea _bounds;
 
     private PdfRenderer(byte[] bytes) => _file = GCHandle.Alloc(bytes, GCHandleType.Pinned);
 
-    /// <summary>The crop box of the page, after the page's rotation.</summary>
+    /// <summary>The area around the crop boxes of the pages, after their rotation.</summary>
     public override VectorArea Bounds => _bounds;
 
     public override bool HasAlpha => false;
 
     public int PageCount => FPDF_GetPageCount(_document);
 
-    /// <summary>The clockwise rotation that the page declares, in degrees.</summary>
-    public int Rotation => FPDFPage_GetRotation(_page) * 90;
+    /// <summary>The clockwise rotation that the first page declares, in degrees.</summary>
+    public int Rotation => FPDFPage_GetRotation(_pages[0].Handle) * 90;
 
-    /// <param name="page">The zero-based page number.</param>
-    public static PdfRenderer Open(byte[] bytes, int page)
+    /// <param name="page">The zero-based number of the first page.</param>
+    /// <param name="pages">The maximum number of pages.</param>
+    public static PdfRenderer Open(byte[] bytes, int page, int pages)
     {
         if (!ExternalCodecs.CanRead(ImageFormat.Pdf)) throw ExternalCodecs.CreateUnavailableError(ImageFormat.Pdf);
         var renderer = new PdfRenderer(bytes);
         try
         {
             renderer.LoadDocument(bytes.Length);
-            renderer.LoadPage(page);
+            renderer.LoadPages(page, pages);
             return renderer;
         }
         catch
@@ -51,32 +55,48 @@ internal sealed unsafe class PdfRenderer : VectorRenderer
     }
 
     public override ImageWarnings FindWarnings() =>
-        PdfTextCheck.HasWrongCharacters(_page) ? ImageWarnings.PdfFont : ImageWarnings.None;
+        _pages.Exists(page => PdfTextCheck.HasWrongCharacters(page.Handle))
+            ? ImageWarnings.PdfFont
+            : ImageWarnings.None;
 
     public override void Dispose()
     {
-        if (_page != 0 && _form != 0) FORM_OnBeforeClosePage(_page, _form);
-        if (_page != 0) FPDF_ClosePage(_page);
+        foreach (var (page, _) in _pages)
+        {
+            if (_form != 0) FORM_OnBeforeClosePage(page, _form);
+            FPDF_ClosePage(page);
+        }
+        _pages.Clear();
         if (_form != 0) FPDFDOC_ExitFormFillEnvironment(_form);
         if (_document != 0) FPDF_CloseDocument(_document);
         if (_file.IsAllocated) _file.Free();
-        (_page, _form, _document) = (0, 0, 0);
+        (_form, _document) = (0, 0);
     }
 
     protected override Image Draw(VectorWindow window)
     {
-        var (fullWidth, fullHeight, (x, y, width, height)) = window;
+        var (width, height) = (window.Region.Width, window.Region.Height);
         var pixels = Allocate(width, height);
         fixed (byte* start = pixels)
         {
             var bitmap = FPDFBitmap_CreateEx(width, height, FormatBgr, start, width * Rgb);
             if (bitmap == 0) throw ImageDecodeException.Damaged("PDF");
             _ = FPDFBitmap_FillRect(bitmap, 0, 0, width, height, White);
-            FPDF_RenderPageBitmap(bitmap, _page, -x, -y, fullWidth, fullHeight, 0, AnnotatedRgb);
-            if (_form != 0) FPDF_FFLDraw(_form, bitmap, _page, -x, -y, fullWidth, fullHeight, 0, AnnotatedRgb);
+            foreach (var (page, area) in _pages) DrawPage(bitmap, page, area, window);
             FPDFBitmap_Destroy(bitmap);
         }
         return Image.NewFromMemoryCopy<byte>(pixels, width, height, Rgb, Enums.BandFormat.Uchar);
+    }
+
+    private void DrawPage(nint bitmap, nint page, VectorArea area, VectorWindow window)
+    {
+        var (across, down) = (window.FullWidth / _bounds.Width, window.FullHeight / _bounds.Height);
+        var (top, bottom) = ((int)Math.Round(area.Y * down), (int)Math.Round((area.Y + area.Height) * down));
+        var (x, y) = (-window.Region.X, top - window.Region.Y);
+        var (width, height) = ((int)Math.Round(area.Width * across), bottom - top);
+        if (y >= window.Region.Height || y + height <= 0) return;
+        FPDF_RenderPageBitmap(bitmap, page, x, y, width, height, 0, AnnotatedRgb);
+        if (_form != 0) FPDF_FFLDraw(_form, bitmap, page, x, y, width, height, 0, AnnotatedRgb);
     }
 
     private static byte[] Allocate(int width, int height)
@@ -103,19 +123,26 @@ internal sealed unsafe class PdfRenderer : VectorRenderer
         _form = OpenForm(_document);
     }
 
-    private void LoadPage(int number)
+    private void LoadPages(int first, int count)
     {
-        if (number >= PageCount)
+        if (first >= PageCount)
         {
             throw new ImageDecodeException(
                 ConversionFailure.TransformImpossible,
-                $"Page {number} does not exist. The PDF has {PageCount} page(s), numbered from 0.");
+                $"Page {first} does not exist. The PDF has {PageCount} page(s), numbered from 0.");
         }
-        _page = FPDF_LoadPage(_document, number);
-        if (_page == 0) throw ImageDecodeException.Damaged("PDF");
-        if (_form != 0) FORM_OnAfterLoadPage(_page, _form);
-        _bounds = new VectorArea(0, 0, FPDF_GetPageWidthF(_page), FPDF_GetPageHeightF(_page));
-        if (_bounds is not { Width: > 0 and < int.MaxValue, Height: > 0 and < int.MaxValue })
+        for (var number = first; number < Math.Min(first + count, PageCount); number++) LoadPage(number);
+    }
+
+    private void LoadPage(int number)
+    {
+        var page = FPDF_LoadPage(_document, number);
+        if (page == 0) throw ImageDecodeException.Damaged("PDF");
+        if (_form != 0) FORM_OnAfterLoadPage(page, _form);
+        var area = new VectorArea(0, _bounds.Height, FPDF_GetPageWidthF(page), FPDF_GetPageHeightF(page));
+        _pages.Add((page, area));
+        _bounds = new(0, 0, Math.Max(_bounds.Width, area.Width), area.Y + area.Height);
+        if (area is not { Width: > 0 and < int.MaxValue, Height: > 0 } || _bounds.Height >= int.MaxValue)
             throw ImageDecodeException.Damaged("PDF");
     }
 }

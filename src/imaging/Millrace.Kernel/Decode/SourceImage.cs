@@ -1,3 +1,4 @@
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Pixels;
@@ -89,6 +90,8 @@ internal sealed class SourceImage : IDisposable
     /// <summary>Whether the orientation swaps the width and height.</summary>
     public bool IsTransposed => Orientation >= FirstTransposedOrientation;
 
+    private (int Width, int Height) StoredSize => Orient((Width, Height));
+
     /// <summary>Opens an image and reads its header. A progressive JPEG is first transcoded to sequential.</summary>
     /// <param name="bytes">The encoded image. Must not be modified until the instance is disposed.</param>
     /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
@@ -100,13 +103,13 @@ internal sealed class SourceImage : IDisposable
         byte[] bytes, ImageHeader header, Transform transform, int framesUsed, DecodeCache? pixels = null,
         bool keepsDamaged = false)
     {
-        (bytes, header) = ExternalCodecs.Open(bytes, header, framesUsed);
+        (bytes, header) = ExternalCodecs.Open(bytes, header, framesUsed, transform.GetPageRange(header));
         var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
         // The intermediate file of an animated PNG can have fewer frames, because identical frames are merged.
         var frames = several ? Math.Min(framesUsed, header.Frames) : 1;
         var failOn = keepsDamaged ? Tolerant : GetFailOnOption(header.Format);
         var scale = 1.0 / DecodeSize.GetShrinkFactor(header, transform);
-        var prepared = SourceNormalizer.Create(bytes, header, pixels, transform.Thumbnail);
+        var prepared = SourceNormalizer.Create(bytes, header, pixels, transform);
         var encoded = NetVips.Source.NewFromMemory(prepared.Bytes);
         Image? image = null;
         DecoderWarnings.Reset();
@@ -151,6 +154,15 @@ internal sealed class SourceImage : IDisposable
         var scale = GetLoadScale(width, height);
         return _pixels?.Read(scale, () => Decode(scale)) ?? (IsPageSelection ? ReadWhole() : Stream(scale));
     }
+
+    /// <summary>
+    /// Returns the exact size of the picture in the result of <see cref="Read"/>, before orientation is applied.
+    /// Returns null unless the last row or column lies partly outside the picture.
+    /// </summary>
+    public (double Width, double Height)? GetPartialSize(int width, int height) =>
+        GetLoadScale(width, height) is var scale && HasPartialPixels(scale)
+            ? (StoredSize.Width * scale, StoredSize.Height * scale)
+            : null;
 
     /// <summary>Returns the full-size image for random access. The caller must dispose it.</summary>
     public Image ReadWhole()
@@ -198,13 +210,13 @@ internal sealed class SourceImage : IDisposable
     private Image Stream(double scale)
     {
         var options = BuildLoadOptions(_failOn, _header.Format, Frames, scale);
-        var (height, shrink) = (IsTransposed ? Width : Height, (int)(1 / scale));
-        if (_header.Format != ImageFormat.Jpeg || !ReducedJpeg.SkipsLastBlocks(height, shrink))
-            return _unread.Track(TakeOrLoad(scale, options));
-        var file = ReducedJpeg.AddRow(_prepared.Bytes, height, shrink);
-        using var taller = _unread.Track(_prepared.Apply(Image.NewFromBuffer(file, options, Enums.Access.Sequential)));
-        return taller.ExtractArea(0, 0, taller.Width, height / shrink);
+        if (!HasPartialPixels(scale)) return _unread.Track(TakeOrLoad(scale, options));
+        var file = ReducedJpeg.RoundUp(_prepared.Bytes, StoredSize.Width, StoredSize.Height, (int)(1 / scale));
+        return _unread.Track(_prepared.Apply(Image.NewFromBuffer(file, options, Enums.Access.Sequential)));
     }
+
+    private bool HasPartialPixels(double scale) =>
+        _header.Format == ImageFormat.Jpeg && !(double.IsInteger(Width * scale) && double.IsInteger(Height * scale));
 
     // libwebp's scaler would blend the frames of an animation, and mix in the colors of invisible pixels.
     private bool CanAverageOnLoad(Transform transform) =>
@@ -249,8 +261,8 @@ internal sealed class SourceImage : IDisposable
     private static Image Load(
         NetVips.Source encoded, SourceNormalizer prepared, string options,
         Enums.Access access = Enums.Access.Sequential) =>
-        prepared.Apply(
-            Image.NewFromSource(encoded, options, access: prepared.NeedsRandomAccess ? Enums.Access.Random : access));
+        prepared.Apply(Image.NewFromSource(
+            encoded, options + prepared.GetPageOption(), prepared.NeedsRandomAccess ? Enums.Access.Random : access));
 
     private static int GetSampleSize(Enums.BandFormat format) => format switch
     {

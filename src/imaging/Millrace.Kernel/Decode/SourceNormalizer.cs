@@ -1,9 +1,11 @@
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Gif;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Webp;
+using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Pixels;
 using NetVips;
@@ -16,27 +18,31 @@ namespace Millrace.Kernel.Decode;
 /// </summary>
 internal sealed class SourceNormalizer
 {
-    private const double LabLightness = 100 / 255.0;
-    private const double Middle = 128;
-    private const double ByteModulus = 256;
-
-    // The ITU-R BT.601 matrix, which is the TIFF default.
-    private static readonly double[,] FromYCbCr = { { 1, 0, 1.402 }, { 1, -0.344136, -0.714136 }, { 1, 1.772, 0 } };
-
     private readonly ColorDescription? _coding;
-    private readonly TiffPhotometric? _photometric;
     private readonly AvifNormalizer? _avif;
+    private readonly List<TiffLayout>? _tiffPages;
+    private readonly bool _hasHiddenFrame;
+    private readonly int _firstPage;
 
-    private SourceNormalizer(byte[] bytes, ImageFormat format, bool prefersThumbnail)
+    private SourceNormalizer(byte[] bytes, ImageHeader header, Transform transform)
     {
-        _avif = format == ImageFormat.Avif ? new AvifNormalizer(bytes, prefersThumbnail) : null;
-        Bytes = _avif?.Bytes ?? bytes;
-        _coding = HeaderProbe.ReadColor(bytes, format);
-        if (format != ImageFormat.Tiff || TiffLayout.Read(bytes) is not { } layout || !IsMisread(layout)) return;
-        _photometric = layout.Photometric;
-        Bytes = bytes.ToArray();
-        // The higher bytes of the value are already zero.
-        Bytes[layout.PhotometricAt] = (byte)TiffPhotometric.Rgb;
+        (_firstPage, var pages) = transform.GetPageRange(header) ?? (0, 1);
+        _coding = HeaderProbe.ReadColor(bytes, header.Format);
+        Bytes = bytes;
+        switch (header.Format)
+        {
+            case ImageFormat.Avif:
+                _avif = new AvifNormalizer(bytes, transform.Thumbnail);
+                Bytes = _avif.Bytes;
+                break;
+            case ImageFormat.Tiff:
+                _tiffPages = ReadTiffPages(bytes, _firstPage, pages);
+                Bytes = TiffRelabeling.Apply(bytes, _tiffPages);
+                break;
+            case ImageFormat.Gif when GifCanvas.InsertFrame(bytes) is { } longer:
+                (Bytes, _hasHiddenFrame) = (longer, true);
+                break;
+        }
     }
 
     /// <summary>The bytes to pass to libvips.</summary>
@@ -50,8 +56,8 @@ internal sealed class SourceNormalizer
     /// <param name="pixels">
     /// The decode cache shared by all results of this source image, or null for a single result.
     /// </param>
-    /// <param name="prefersThumbnail">Whether an embedded thumbnail is loaded instead of the image.</param>
-    public static SourceNormalizer Create(byte[] bytes, ImageHeader header, DecodeCache? pixels, bool prefersThumbnail)
+    /// <param name="transform">The transform, which selects the pages or the embedded thumbnail.</param>
+    public static SourceNormalizer Create(byte[] bytes, ImageHeader header, DecodeCache? pixels, Transform transform)
     {
         var repaired = header.Format switch
         {
@@ -70,22 +76,39 @@ internal sealed class SourceNormalizer
                 throw ImageDecodeException.Damaged("12-bit JPEG");
             repaired = sequential ?? repaired;
         }
-        return new SourceNormalizer(repaired, header.Format, prefersThumbnail);
+        return new SourceNormalizer(repaired, header, transform);
+    }
+
+    /// <summary>Returns the option that makes libvips load a page, to append to other options.</summary>
+    /// <param name="page">The position among the selected pages.</param>
+    public string GetPageOption(int page = 0)
+    {
+        var index = _tiffPages?[page].Index ?? (_firstPage + page + (_hasHiddenFrame ? 1 : 0));
+        return index == 0 ? "" : FormattableString.Invariant($",page={index}");
+    }
+
+    /// <summary>Opens the first selected page of a GIF or TIFF with the sample format of the file.</summary>
+    public Image Describe()
+    {
+        var opened = Image.NewFromBuffer(Bytes, "fail_on=none" + GetPageOption(), Enums.Access.Sequential);
+        using var picture = new WorkingImage(opened, frames: 1);
+        if (_tiffPages is not null) TiffNormalizer.Restore(picture, _tiffPages[0]);
+        return picture.Image.Copy();
     }
 
     /// <summary>Normalizes an image that libvips has loaded. Takes ownership of <paramref name="opened"/>.</summary>
-    public Image Apply(Image opened)
+    /// <param name="page">The position among the selected pages.</param>
+    public Image Apply(Image opened, int page = 0)
     {
         using var picture = new WorkingImage(opened, frames: 1);
+        if (_tiffPages?[page] is { } layout)
+        {
+            TiffNormalizer.Restore(picture, layout);
+            picture.Apply(image => TiffNormalizer.LimitDepth(image, layout));
+        }
+        if (_hasHiddenFrame) picture.Apply(FrameTiming.RemoveFirstDelay);
         picture.Apply(DropExtraChannels);
         _avif?.Apply(picture);
-        picture.Apply(image => _photometric switch
-        {
-            TiffPhotometric.YCbCr => YCbCrToRgb(image),
-            TiffPhotometric.CieLab => SignedToLab(image),
-            TiffPhotometric.IccLab => ToLab(image),
-            _ => image,
-        });
         if (_coding is { } coding && IccProfileBuilder.Build(coding) is { } profile)
         {
             picture.Apply(EnsureRgb);
@@ -94,17 +117,16 @@ internal sealed class SourceNormalizer
         return picture.Image.Copy();
     }
 
-    // Returns whether libvips loads this TIFF layout without converting its colors, and mislabels them as RGB or
-    // unknown.
-    private static bool IsMisread(TiffLayout layout) => layout switch
+    private static List<TiffLayout> ReadTiffPages(byte[] bytes, int first, int count)
     {
-        { IsJpeg: true } => false,
-        { Photometric: TiffPhotometric.YCbCr, IsSubsampled: false } => true,
-        { Photometric: TiffPhotometric.CieLab or TiffPhotometric.IccLab, BitsPerSample: 8 } => true,
-        _ => false,
-    };
+        var pages = TiffLayout.ReadPages(bytes, first, count);
+        if (pages.Count < count) throw ImageDecodeException.Damaged("TIFF");
+        return pages.Select(TiffSupport.Check).FirstOrDefault(error => error is not null) is { } unsupported
+            ? throw ImageDecodeException.Unsupported(unsupported.Reason)
+            : pages;
+    }
 
-    // Only the first extra channel can be alpha. The others are selection masks or spot colors, and are dropped.
+    // Of the extra channels that a file does not explain, only the first can be alpha.
     private static Image DropExtraChannels(Image image)
     {
         var colors = image.Interpretation switch
@@ -122,29 +144,4 @@ internal sealed class SourceNormalizer
         : image.Colourspace(image.Interpretation == Enums.Interpretation.Grey16
             ? Enums.Interpretation.Rgb16
             : Enums.Interpretation.Srgb);
-
-    private static Image YCbCrToRgb(Image image)
-    {
-        using var three = image.ExtractBand(0, n: 3);
-        using var centered = three.Linear([1, 1, 1], [0, -Middle, -Middle]);
-        using var matrix = Image.NewFromArray(FromYCbCr);
-        using var colors = centered.Recomb(matrix);
-        using var bytes = Colors.ToBytes(colors);
-        return bytes.Copy(interpretation: Enums.Interpretation.Srgb);
-    }
-
-    private static Image SignedToLab(Image image)
-    {
-        using var three = image.ExtractBand(0, n: 3);
-        using var shifted = three.Linear([1, 1, 1], [0, Middle, Middle]);
-        using var unsigned = shifted.RemainderConst([ByteModulus]);
-        return ToLab(unsigned);
-    }
-
-    private static Image ToLab(Image image)
-    {
-        using var three = image.ExtractBand(0, n: 3);
-        using var lab = three.Linear([LabLightness, 1, 1], [0, -Middle, -Middle]);
-        return lab.Copy(interpretation: Enums.Interpretation.Lab);
-    }
 }

@@ -23,9 +23,10 @@ internal abstract class VectorRenderer : IDisposable
 
     /// <summary>Opens a file in a format for which <see cref="ImageFormats.IsVector"/> is true.</summary>
     /// <param name="page">The zero-based page number of a PDF.</param>
+    /// <param name="pages">The maximum number of pages, which are stacked vertically.</param>
     /// <exception cref="VipsException">The file cannot be read, or the page does not exist.</exception>
-    public static VectorRenderer Open(byte[] bytes, ImageFormat format, int page) =>
-        format == ImageFormat.Pdf ? PdfRenderer.Open(bytes, page) : SvgRenderer.Open(bytes);
+    public static VectorRenderer Open(byte[] bytes, ImageFormat format, int page, int pages = 1) =>
+        format == ImageFormat.Pdf ? PdfRenderer.Open(bytes, page, pages) : SvgRenderer.Open(bytes);
 
     /// <summary>Renders a window in 8-bit sRGB. The result remains valid after this instance is disposed.</summary>
     /// <exception cref="VipsException">The image cannot be rendered.</exception>

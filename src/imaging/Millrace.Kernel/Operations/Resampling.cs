@@ -11,6 +11,8 @@ namespace Millrace.Kernel.Operations;
 /// <summary>Resizes images of any sample format.</summary>
 internal static class Resampling
 {
+    private const int PaddingMax = 48;
+
     /// <summary>Resizes an image. Returns the same instance if it already has the given dimensions.</summary>
     public static Image Resize(Image image, int width, int height, Interpolation interpolation = Interpolation.Lanczos3)
     {
@@ -27,6 +29,21 @@ internal static class Resampling
         if (image.Format is Enums.BandFormat.Float or Enums.BandFormat.Double) return straight.Copy();
         using var rounded = straight.Rint();
         return rounded.Cast(image.Format);
+    }
+
+    /// <summary>Reduces an opaque image whose last row and column lie partly outside the picture.</summary>
+    /// <param name="size">The exact size of the picture in the image.</param>
+    public static Image ReducePartial(
+        Image image, (double Width, double Height) size, int width, int height, Interpolation interpolation)
+    {
+        var (across, down) = (width / size.Width, height / size.Height);
+        using var padded = image.Embed(0, 0, Pad(size.Width, across), Pad(size.Height, down), Enums.Extend.Copy);
+        using var reduced = padded.Resize(across, kernel: ToVipsKernel(interpolation), vscale: down);
+        return reduced.ExtractArea(0, 0, width, height);
+
+        // libvips rounds the size of the result, and shifts the image by half the difference.
+        static int Pad(double side, double scale) => Enumerable.Range((int)Math.Ceiling(side), PaddingMax)
+            .MinBy(length => Math.Abs((length * scale) - Math.Round(length * scale)));
     }
 
     /// <summary>Resizes the unchanged image of a PNG. The result does not depend on the decoder.</summary>

@@ -92,9 +92,10 @@ internal static class Scaler
         };
         var (across, down) = source.IsTransposed ? (height, width) : (width, height);
         var isCmyk = source.Frames == 1 && picture.Image.Interpretation == Enums.Interpretation.Cmyk;
-        if (isCmyk) ConvertInks(picture, source, across, down, interpolation);
+        var partial = source.GetPartialSize(width, height);
+        if (isCmyk) ResizeInks(picture, source, across, down, interpolation, partial);
+        else if (source.Frames == 1) ResizeStill(picture, source, across, down, interpolation, partial);
         // Frames are stacked vertically and decoded in order. Resize each one separately so that they do not blend.
-        if (source.Frames == 1) ResizeStill(picture, source, across, down, interpolation);
         else picture.ApplyToFrames(frame => ResizeToMemory(frame, across, down, interpolation));
         if (!isCmyk) picture.Apply(image => ConvertColors(image, source));
         if (!source.IsOriented) return picture;
@@ -105,17 +106,25 @@ internal static class Scaler
 
     // The average of two inks does not have their average color, which shows at sharp edges. Converting every pixel is
     // slow, so a large image is first reduced to twice the size of the result.
-    private static void ConvertInks(
-        WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation)
+    private static void ResizeInks(
+        WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation,
+        (double, double)? partial)
     {
-        if (picture.Width > 3 * width && picture.Height > 3 * height)
-            picture.Apply(image => Resampling.Resize(image, 2 * width, 2 * height, interpolation));
+        var isLarge = picture.Width > 3 * width && picture.Height > 3 * height;
+        if (isLarge) ResizeStill(picture, source, 2 * width, 2 * height, interpolation, partial);
         picture.Apply(image => ConvertColors(image, source));
+        ResizeStill(picture, source, width, height, interpolation, isLarge ? null : partial);
     }
 
     private static void ResizeStill(
-        WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation)
+        WorkingImage picture, SourceImage source, int width, int height, Interpolation interpolation,
+        (double, double)? partial)
     {
+        if (partial is { } size)
+        {
+            picture.Apply(image => Resampling.ReducePartial(image, size, width, height, interpolation));
+            return;
+        }
         var isPng = source.Header.Format == ImageFormat.Png;
         var png = isPng ? OpenPng(source) : null;
         picture.Apply(image => isPng

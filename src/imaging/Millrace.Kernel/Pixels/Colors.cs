@@ -70,9 +70,6 @@ internal static class Colors
     public static Image ToEightBits(Image image) => (image.Interpretation, image.Format) switch
     {
         (Enums.Interpretation.Srgb or Enums.Interpretation.Bw, Enums.BandFormat.Uchar) => image,
-        // libvips would treat 32-bit values as bytes and clip almost everything to white.
-        (Enums.Interpretation.Srgb or Enums.Interpretation.Bw, Enums.BandFormat.Uint) =>
-            image.Cast(Enums.BandFormat.Uchar, shift: true),
         (Enums.Interpretation.Bw, Enums.BandFormat.Float or Enums.BandFormat.Double) => LinearGrayToSrgb(image),
         (Enums.Interpretation.Bw or Enums.Interpretation.Grey16, _) => image.Colourspace(Enums.Interpretation.Bw),
         _ => image.Colourspace(Enums.Interpretation.Srgb),

@@ -26,6 +26,10 @@ internal static class FrameTiming
     /// <summary>Returns the duration for which browsers show a frame, in milliseconds.</summary>
     public static double AsShown(double delay) => delay < IgnoredDelayMax + 1 ? DefaultDelay : delay;
 
+    /// <summary>Removes the delay of a frame that was skipped. libvips lists the delays of the whole file.</summary>
+    public static Image RemoveFirstDelay(Image image) =>
+        image.Mutate(mutable => mutable.Set(GValue.ArrayIntType, DelayField, ((int[])image.Get(DelayField))[1..]));
+
     /// <summary>Sets the delays for an output format. Frames that are too short for GIF are dropped.</summary>
     public static void Apply(WorkingImage picture, ImageFormat format)
     {

@@ -2,9 +2,8 @@ namespace Millrace.Imaging.Formats.Gif;
 
 /// <summary>
 /// Reads the dimensions of a GIF and counts up to <see cref="ImageHeader.FramesCap"/> frames. The reported dimensions
-/// are the logical screen size, enlarged to include every frame, so they are an upper bound for any decoder. libvips
-/// 8.18 uses a smaller canvas if only a later frame extends beyond the screen, or if the screen size is one that faulty
-/// encoders often write, such as 640 × 480.
+/// are the logical screen size, enlarged to include every frame, so they are an upper bound for any decoder. As in
+/// browsers, the result is smaller if only a later frame extends beyond the screen.
 /// </summary>
 internal static class GifHeader
 {

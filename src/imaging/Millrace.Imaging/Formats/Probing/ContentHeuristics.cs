@@ -79,7 +79,7 @@ public static class ContentHeuristics
                 Head(bytes).IndexOf("auxiliary:alpha"u8) >= 0 || Head(bytes).IndexOf("auxid:1\0"u8) >= 0,
             ImageFormat.Bmp => !BmpHeader.Is24Bit(bytes),
             ImageFormat.Jxl => JxlHeader.MayHaveExtraChannels(bytes),
-            ImageFormat.Tiff => TiffLayout.Read(bytes) is not { HasExtraSamples: false },
+            ImageFormat.Tiff => TiffLayout.Read(bytes) is not { HasAlpha: false },
             _ => !format.IsVideo() || VideoProbe.ReadTrack(bytes) is { HasAlpha: true },
         };
     }

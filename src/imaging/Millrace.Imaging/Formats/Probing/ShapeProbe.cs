@@ -1,6 +1,7 @@
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Jxl;
+using Millrace.Imaging.Formats.Tiff;
 
 namespace Millrace.Imaging.Formats.Probing;
 
@@ -25,6 +26,8 @@ public static class ShapeProbe
             ImageFormat.Avif or ImageFormat.Heic => AvifHeader.ApplyTransformations(bytes, stored),
             ImageFormat.Jxl when JxlHeader.ReadOrientation(bytes) >= ImageShape.FirstTransposed =>
                 new(header.Height, header.Width),
+            ImageFormat.Tiff when TiffLayout.Read(bytes)?.Orientation is >= 1 and <= 8 and int orientation =>
+                stored with { Orientation = orientation },
             _ => stored with { Orientation = ReadOrientation(FindExif(bytes, header.Format)) },
         };
         return shape == stored ? header : header with { Shape = shape };
@@ -38,7 +41,6 @@ public static class ShapeProbe
             ImageFormat.Jpeg => JpegSegments.Find(bytes, JpegSegments.App1, ExifPrefix),
             ImageFormat.Png => FindInPng(new ByteReader(bytes)),
             ImageFormat.Webp => FindInWebp(new ByteReader(bytes, littleEndian: true)),
-            ImageFormat.Tiff => bytes,
             _ => [],
         };
         return exif.StartsWith(ExifPrefix) ? exif[ExifPrefix.Length..] : exif;

@@ -17,7 +17,7 @@ public static class Truncation
     public static bool IsCertain(ReadOnlySpan<byte> bytes, ImageFormat format) => format switch
     {
         ImageFormat.Gif => EndsInGifBlock(bytes),
-        ImageFormat.Tiff => LacksTiffDirectory(bytes),
+        ImageFormat.Tiff => TiffDirectory.IsAnyTruncated(TiffDirectory.Open(bytes)),
         ImageFormat.Ico => LacksIcon(bytes),
         // Each update of a PDF appends objects and another end marker.
         ImageFormat.Pdf => bytes.LastIndexOf("%%EOF"u8) < bytes.LastIndexOf(" 0 obj"u8),
@@ -44,30 +44,6 @@ public static class Truncation
         return !endsWithTerminator && !endsWithTrailer;
     }
 
-    private static bool LacksTiffDirectory(ReadOnlySpan<byte> bytes)
-    {
-        var reader = new ByteReader(bytes, littleEndian: bytes[0] == (byte)'I');
-        var isBig = BigTiffHeader.Matches(bytes);
-        var (countBytes, entryBytes, offsetBytes) = isBig ? (8, 20, 8) : (2, TiffEntry.Bytes, 4);
-        var directory = ReadNumber(reader, offsetBytes, offsetBytes);
-        for (var pages = 0; directory > 0 && pages < ImageHeader.FramesCap; pages++)
-        {
-            if (ReadNumber(reader, directory.Value, countBytes) is not { } entries) return true;
-            var end = directory.Value + countBytes + (entries * entryBytes);
-            if (end > bytes.Length) return true;
-            directory = ReadNumber(reader, end, offsetBytes);
-        }
-        return false;
-    }
-
-    private static long? ReadNumber(ByteReader reader, long offset, int sizeBytes) => sizeBytes switch
-    {
-        2 when reader.TryUInt16(offset, out var number) => number,
-        4 when reader.TryUInt32(offset, out var number) => number,
-        8 when reader.TryUInt64(offset, out var number) => (long)Math.Min(number, uint.MaxValue),
-        _ => null,
-    };
-
     // The sizes in an icon's directory are often wrong, so only the offsets count.
     private static bool LacksIcon(ReadOnlySpan<byte> bytes)
     {
@@ -77,7 +53,8 @@ public static class Truncation
         reader.TryUInt16(4, out var count);
         for (var i = 0; i < count; i++)
         {
-            if (ReadNumber(reader, FirstOffsetAt + (i * EntryBytes), 4) >= bytes.Length) return true;
+            if (reader.TryUInt32(FirstOffsetAt + (i * EntryBytes), out var offset) && offset >= bytes.Length)
+                return true;
         }
         return false;
     }

@@ -58,7 +58,7 @@ internal static class CameraRaw
         {
             if (HasSensorData(reader, directories[i])) return true;
             directories.AddRange(ReadValues(reader, directories[i], SubdirectoriesTag));
-            if (TiffHeader.ReadNextOffset(reader, directories[i]) is > 0 and var next) directories.Add(next);
+            if (TiffDirectory.FindNext(reader, directories[i]) is > 0 and var next) directories.Add((uint)next);
         }
         return false;
     }
@@ -79,7 +79,7 @@ internal static class CameraRaw
     // Reads one 16-bit value, or the first 32-bit values of a tag. For other types, only the count is meaningful.
     private static List<uint> ReadValues(ByteReader reader, long directory, ushort tag)
     {
-        if (TiffHeader.FindEntry(reader, directory, tag) is not { } entry) return [];
+        if (TiffDirectory.FindEntry(reader, directory, tag) is not { } entry) return [];
         reader.TryUInt16(entry + 2, out var type);
         reader.TryUInt32(entry + 4, out var count);
         if (type == Short) return reader.TryUInt16(entry + 8, out var small) ? [small] : [];

@@ -18,8 +18,7 @@ public static class ExifDimensions
         foreach (var (tag, value) in (ReadOnlySpan<(ushort, long)>)[(WidthTag, width), (HeightTag, height)])
         {
             if (TiffEntry.Find(reader, link.Read(reader), tag) is not { } entry) continue;
-            var field = tiff.Slice((int)entry.Start, entry.Size);
-            for (var i = 0; i < field.Length; i++) field[isLittle ? i : ^(i + 1)] = (byte)(value >> (8 * i));
+            TiffEntry.WriteNumber(tiff.Slice((int)entry.Start, entry.Size), value, isLittle);
         }
     }
 }

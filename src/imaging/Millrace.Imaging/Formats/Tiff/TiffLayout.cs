@@ -1,17 +1,67 @@
 namespace Millrace.Imaging.Formats.Tiff;
 
-/// <summary>The pixel layout of the first page of a TIFF.</summary>
+/// <summary>The pixel layout of a page of a TIFF.</summary>
 public sealed record TiffLayout
 {
+    internal const ushort WidthTag = 256;
+    internal const ushort HeightTag = 257;
     internal const ushort BitsTag = 258;
     internal const ushort CompressionTag = 259;
     internal const ushort PhotometricTag = 262;
+    internal const ushort OffsetsTag = 273;
+    internal const ushort SamplesTag = 277;
+    internal const ushort RowsTag = 278;
+    internal const ushort LengthsTag = 279;
     internal const ushort PlanesTag = 284;
-    private const ushort ExtraSamplesTag = 338;
+    internal const ushort TileWidthTag = 322;
+    internal const ushort ExtraSamplesTag = 338;
+    internal const ushort SampleFormatTag = 339;
+
+    internal const int OldJpeg = 6;
+    internal const int Jpeg = 7;
+
+    private const ushort OrientationTag = 274;
+    private const ushort XResolutionTag = 282;
+    private const ushort YResolutionTag = 283;
+    private const ushort TileHeightTag = 323;
+    private const ushort JpegOffsetTag = 513;
+    private const ushort JpegLengthTag = 514;
     private const ushort SubsamplingTag = 530;
+
+    private const int Premultiplied = 1;
+    private const int Straight = 2;
+    private const int Float = 3;
+
+    // A smaller difference between the two resolutions is a rounding error.
+    private const double AspectTolerance = 0.01;
+
+    /// <summary>The position of the page's directory among all directories, which is libvips's page number.</summary>
+    public int Index { get; private init; }
+
+    /// <summary>The stored width.</summary>
+    public long Width { get; private init; }
+
+    /// <summary>The stored height.</summary>
+    public long Height { get; private init; }
+
+    /// <summary>The size with square pixels. In a fax, pixels are twice as high as they are wide.</summary>
+    public (long Width, long Height) SquareSize { get; private init; }
 
     /// <summary>The bit depth of the first channel (tag 258). Default: 1.</summary>
     public int BitsPerSample { get; private init; }
+
+    /// <summary>The number of channels, including the extra ones.</summary>
+    public int Samples { get; private init; }
+
+    /// <summary>The number of channels after the colors: alpha, saved selections and spot colors.</summary>
+    public int ExtraSamples { get; private init; }
+
+    /// <summary>The position of alpha among the extra channels, or null if none of them is alpha.</summary>
+    public int? AlphaIndex { get; private init; }
+
+    public bool IsPremultiplied { get; private init; }
+
+    public bool IsFloat { get; private init; }
 
     /// <summary>The compression scheme (tag 259). Default: 1, uncompressed.</summary>
     public int Compression { get; private init; }
@@ -19,61 +69,142 @@ public sealed record TiffLayout
     /// <summary>The photometric interpretation (tag 262), or null if the tag is missing.</summary>
     public TiffPhotometric? Photometric { get; private init; }
 
-    /// <summary>The file offset of the low byte of the value of tag 262, or 0 if the tag is missing.</summary>
-    public int PhotometricAt { get; private init; }
-
-    /// <summary>Whether each channel is stored in a separate plane.</summary>
+    /// <summary>Whether there are several channels, each of which is stored in a separate plane.</summary>
     public bool IsPlanar { get; private init; }
 
     /// <summary>Whether chroma is subsampled. Applies only to YCbCr, where subsampling is the default.</summary>
     public bool IsSubsampled { get; private init; }
 
-    /// <summary>Whether pixels have extra samples, such as alpha or selection masks.</summary>
-    public bool HasExtraSamples { get; private init; }
+    /// <summary>The height of a tile, or 0 if the page has strips.</summary>
+    public int TileHeight { get; private init; }
 
     /// <summary>Whether the pixels are JPEG-compressed, in which case the decoder converts them to RGB.</summary>
-    public bool IsJpeg => Compression is 6 or 7;
+    public bool IsJpeg => Compression is OldJpeg or Jpeg;
 
-    /// <summary>
-    /// Reads the first directory. Returns null if the directory is truncated or the file is a BigTIFF.
-    /// </summary>
-    public static TiffLayout? Read(ReadOnlySpan<byte> tiff)
+    public bool HasTiledPlanes => IsPlanar && TileHeight > 0;
+
+    /// <summary>Whether samples share bytes in a way that libvips cannot unpack.</summary>
+    public bool IsPacked => BitsPerSample switch
     {
-        if (tiff.Length < 8 || BigTiffHeader.Matches(tiff)) return null;
-        var isLittle = tiff[0] == (byte)'I';
-        var reader = new ByteReader(tiff, isLittle);
-        if (!reader.TryUInt32(4, out var page) || !reader.TryUInt16(page, out var entries)) return null;
-        return page + 2L + (entries * TiffEntry.Bytes) <= tiff.Length ? ReadDirectory(reader, page, isLittle) : null;
+        1 or 2 or 4 => Samples > 1 && Photometric != TiffPhotometric.Palette,
+        _ => BitsPerSample is > 0 and < 16 and not 8,
+    };
+
+    /// <summary>Whether the page has alpha. An extra channel that the file does not explain counts as alpha.</summary>
+    internal bool HasAlpha => ExtraSamples > 0
+        ? AlphaIndex is not null
+        : Samples > Photometric switch { TiffPhotometric.Cmyk => 4, <= TiffPhotometric.Gray => 1, _ => 3 };
+
+    internal long Directory { get; private init; }
+
+    internal int Orientation { get; private init; }
+
+    internal int TileWidth { get; private init; }
+
+    /// <summary>The position of old-style JPEG data that forms a complete JPEG file, or null.</summary>
+    internal (long Start, long Length)? JpegStream { get; private init; }
+
+    /// <summary>Reads the first page. Returns null if the directories are damaged.</summary>
+    public static TiffLayout? Read(ReadOnlySpan<byte> tiff) => ReadPages(tiff, first: 0, count: 1).FirstOrDefault();
+
+    /// <summary>Reads those of the given pages that exist.</summary>
+    public static List<TiffLayout> ReadPages(ReadOnlySpan<byte> tiff, int first, int count)
+    {
+        var reader = TiffDirectory.Open(tiff);
+        var all = TiffDirectory.FindFirst(reader) is { } start ? TiffDirectory.ListPages(reader, start) : null;
+        var layouts = new List<TiffLayout>();
+        foreach (var page in (all ?? []).Skip(first).Take(count)) layouts.Add(Read(reader, page));
+        return layouts;
     }
 
-    private static TiffLayout ReadDirectory(ByteReader reader, uint page, bool isLittle)
+    internal static TiffLayout Read(ByteReader reader, (int Index, long Offset) page)
     {
-        var photometric = TiffEntry.Find(reader, page, PhotometricTag);
+        var at = page.Offset;
+        var width = TiffEntry.Find(reader, at, WidthTag)?.Read(reader) ?? 0;
+        var height = TiffEntry.Find(reader, at, HeightTag)?.Read(reader) ?? 0;
+        var samples = ReadFirst(reader, at, SamplesTag) ?? 1;
+        var compression = ReadFirst(reader, at, CompressionTag) ?? 1;
+        var extra = ReadExtraSamples(reader, at, samples);
+        var alpha = extra.FindIndex(kind => kind is Premultiplied or Straight);
         return new()
         {
-            BitsPerSample = ReadFirst(reader, page, BitsTag) ?? 1,
-            Compression = ReadFirst(reader, page, CompressionTag) ?? 1,
-            Photometric = (TiffPhotometric?)photometric?.Read(reader),
-            PhotometricAt = photometric is { } entry ? (int)entry.Start + (isLittle ? 0 : entry.Size - 1) : 0,
-            IsPlanar = ReadFirst(reader, page, PlanesTag) == 2,
-            HasExtraSamples = TiffEntry.Find(reader, page, ExtraSamplesTag) is not null,
-            IsSubsampled = !HasFullChroma(reader, page),
+            Index = page.Index,
+            Directory = at,
+            Width = width,
+            Height = height,
+            SquareSize = SquarePixels.GetSize(width, height, ReadPixelAspect(reader, at)),
+            Orientation = ReadFirst(reader, at, OrientationTag) ?? ImageShape.Upright,
+            BitsPerSample = ReadFirst(reader, at, BitsTag) ?? 1,
+            Samples = samples,
+            ExtraSamples = extra.Count,
+            AlphaIndex = alpha >= 0 ? alpha : null,
+            IsPremultiplied = alpha >= 0 && extra[alpha] == Premultiplied,
+            IsFloat = ReadFirst(reader, at, SampleFormatTag) == Float,
+            Compression = compression,
+            JpegStream = compression == OldJpeg ? FindJpegStream(reader, at) : null,
+            Photometric = (TiffPhotometric?)ReadFirst(reader, at, PhotometricTag),
+            IsPlanar = samples > 1 && ReadFirst(reader, at, PlanesTag) == 2,
+            IsSubsampled = !HasFullChroma(reader, at),
+            TileWidth = ReadFirst(reader, at, TileWidthTag) ?? 0,
+            TileHeight = ReadFirst(reader, at, TileHeightTag) ?? 0,
         };
     }
 
-    private static bool HasFullChroma(ByteReader reader, uint page) =>
+    private static List<long> ReadExtraSamples(ByteReader reader, long page, int samples)
+    {
+        if (TiffEntry.Find(reader, page, ExtraSamplesTag) is not { } entry) return [];
+        var count = Math.Min(entry.Count, Math.Min(samples, ushort.MaxValue) - 1);
+        var kinds = new List<long>();
+        for (var i = 0; i < count; i++) kinds.Add(entry.Read(reader, i));
+        return kinds;
+    }
+
+    private static double ReadPixelAspect(ByteReader reader, long page)
+    {
+        var aspect = TiffEntry.ReadFraction(reader, page, YResolutionTag)
+            / TiffEntry.ReadFraction(reader, page, XResolutionTag);
+        return Math.Abs(aspect - 1) > AspectTolerance ? aspect : 1;
+    }
+
+    // Scanners write one JPEG file. The strip is that file, lies within it, or directly follows its header.
+    private static (long, long)? FindJpegStream(ByteReader reader, long page)
+    {
+        if (TiffEntry.Find(reader, page, OffsetsTag) is not { } offsets) return null;
+        if (TiffEntry.Find(reader, page, LengthsTag) is not { } lengths) return null;
+        var last = (int)offsets.Count - 1;
+        var (stripStart, stripsEnd) = (offsets.Read(reader), offsets.Read(reader, last) + lengths.Read(reader, last));
+        var start = ReadFirst(reader, page, JpegOffsetTag) is > 0 and var pointer ? pointer : stripStart;
+        var end = start + (ReadFirst(reader, page, JpegLengthTag) ?? 0);
+        var isContiguous = stripsEnd <= end || (last == 0 && stripStart <= end);
+        if (!isContiguous || stripStart < start || !reader.MatchesAt(start, [0xFF, 0xD8])) return null;
+        return (start, Math.Max(end, stripsEnd) - start);
+    }
+
+    private static bool HasFullChroma(ByteReader reader, long page) =>
         TiffEntry.Find(reader, page, SubsamplingTag) is { Count: 2 } factors
         && (factors.Read(reader, 0), factors.Read(reader, 1)) == (1, 1);
 
-    private static int? ReadFirst(ByteReader reader, uint page, ushort tag) =>
+    private static int? ReadFirst(ByteReader reader, long page, ushort tag) =>
         TiffEntry.Find(reader, page, tag) is { } entry ? (int)Math.Min(entry.Read(reader), int.MaxValue) : null;
 }
 
 /// <summary>The TIFF photometric interpretations that need special handling.</summary>
 public enum TiffPhotometric
 {
+    /// <summary>Gray in which 0 is white.</summary>
+    InvertedGray = 0,
+
+    /// <summary>Gray in which 0 is black.</summary>
+    Gray = 1,
+
     /// <summary>Red, green and blue.</summary>
     Rgb = 2,
+
+    /// <summary>Indices into a color map.</summary>
+    Palette = 3,
+
+    /// <summary>Cyan, magenta, yellow and black.</summary>
+    Cmyk = 5,
 
     /// <summary>Luma and two chroma channels.</summary>
     YCbCr = 6,

@@ -1,3 +1,5 @@
+using static Millrace.Imaging.Formats.Tiff.TiffLayout;
+
 namespace Millrace.Imaging.Formats.Tiff;
 
 /// <summary>The strips of the first page of a TIFF with interleaved 8-bit RGB or grayscale samples.</summary>
@@ -11,25 +13,16 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
     public const int Lzw = 5;
 
     private const ushort FillOrderTag = 266;
-    private const ushort OffsetsTag = 273;
-    private const ushort SamplesTag = 277;
-    private const ushort RowsTag = 278;
-    private const ushort LengthsTag = 279;
     private const ushort PredictorTag = 317;
-    private const ushort SampleFormatTag = 339;
     private const ushort FirstPrivateTag = 32768;
-
-    // The photometric interpretations. In gray, 0 is black.
-    private const int Gray = 1;
-    private const int Rgb = (int)TiffPhotometric.Rgb;
 
     // The standard tags that are checked here, and those that do not change how strips are decoded: the kind of page,
     // the size, the orientation, the resolution, descriptions, color metadata and XMP.
     private static ReadOnlySpan<ushort> KnownTags =>
     [
-        TiffLayout.BitsTag, TiffLayout.CompressionTag, TiffLayout.PhotometricTag, TiffLayout.PlanesTag, FillOrderTag,
-        OffsetsTag, SamplesTag, RowsTag, LengthsTag, PredictorTag, SampleFormatTag, 254, 255, 256, 257, 263, 269, 270,
-        271, 272, 274, 280, 281, 282, 283, 285, 286, 287, 296, 297, 301, 305, 306, 315, 316, 318, 319, 330, 531, 700,
+        BitsTag, CompressionTag, PhotometricTag, PlanesTag, FillOrderTag, OffsetsTag, SamplesTag, RowsTag, LengthsTag,
+        PredictorTag, SampleFormatTag, 254, 255, 256, 257, 263, 269, 270, 271, 272, 274, 280, 281, 282, 283, 285, 286,
+        287, 296, 297, 301, 305, 306, 315, 316, 318, 319, 330, 531, 700,
     ];
 
     // Private tags contain metadata, except for these four, which describe alpha, the sample type and volumes.
@@ -43,10 +36,11 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
     public static TiffStrips? Read(ReadOnlySpan<byte> tiff, int height, int samples)
     {
         if (TiffLayout.Read(tiff) is not { } layout) return null;
-        var reader = new ByteReader(tiff, littleEndian: tiff[0] == (byte)'I');
-        reader.TryUInt32(4, out var page);
+        var reader = TiffDirectory.Open(tiff);
+        if (TiffDirectory.IsBig(reader) || layout.SquareSize != (layout.Width, layout.Height)) return null;
+        var page = (uint)layout.Directory;
         if (!HasOnlyKnownTags(reader, page) || !IsPlain(reader, page, samples)) return null;
-        if (ReadOne(reader, page, TiffLayout.CompressionTag, missing: Uncompressed) == 0) return null;
+        if (ReadOne(reader, page, CompressionTag, missing: Uncompressed) == 0) return null;
         var predictor = ReadOne(reader, page, PredictorTag, missing: 1);
         var rows = (int)Math.Min(ReadOne(reader, page, RowsTag, uint.MaxValue), height);
         return predictor is 1 or 2 && ReadRanges(reader, page, height, rows) is { } ranges
@@ -68,10 +62,11 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
 
     private static bool IsPlain(ByteReader reader, uint page, int samples) =>
         ReadOne(reader, page, SamplesTag, missing: 1) == samples
-        && ReadOne(reader, page, TiffLayout.PhotometricTag, missing: 0) == (samples == 1 ? Gray : Rgb)
-        && ReadOne(reader, page, TiffLayout.PlanesTag, missing: 1) == 1
+        && ReadOne(reader, page, PhotometricTag, missing: 0)
+            == (int)(samples == 1 ? TiffPhotometric.Gray : TiffPhotometric.Rgb)
+        && ReadOne(reader, page, PlanesTag, missing: 1) == 1
         && ReadOne(reader, page, FillOrderTag, missing: 1) == 1
-        && ReadOne(reader, page, TiffLayout.BitsTag, missing: 1, samples) == 8
+        && ReadOne(reader, page, BitsTag, missing: 1, samples) == 8
         && ReadOne(reader, page, SampleFormatTag, missing: 1, samples) == 1;
 
     // Strips that share their data could make a small file slow to decode, so their total length is limited.
@@ -93,7 +88,7 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
     // Returns 0 unless the entry has one value, or the same value for each sample.
     private static long ReadOne(ByteReader reader, uint page, ushort tag, long missing, int samples = 1)
     {
-        if (TiffHeader.FindEntry(reader, page, tag) is null) return missing;
+        if (TiffDirectory.FindEntry(reader, page, tag) is null) return missing;
         var values = ReadAll(reader, page, tag, samples) ?? ReadAll(reader, page, tag, count: 1);
         return values is not null && values.All(value => value == values[0]) ? values[0] : 0;
     }

@@ -8,9 +8,6 @@ namespace Millrace.Imaging.Formats.Video;
 /// <param name="PixelAspect">The width of a pixel divided by its height.</param>
 public sealed record VideoTrack(long Width, long Height, double PixelAspect)
 {
-    // No camera has pixels that are further from square.
-    private const double AspectMax = 8;
-
     /// <summary>The rotation and mirroring for display.</summary>
     public HeifGeometry Geometry { get; init; } = new();
 
@@ -22,11 +19,6 @@ public sealed record VideoTrack(long Width, long Height, double PixelAspect)
     /// <summary>Whether the track is tagged as PQ or HLG, or has more than 8 bits and no such tag at all.</summary>
     public bool MayBeHdr { get; init; }
 
-    /// <summary>Returns the size with square pixels, before rotation. As in browsers, one side grows.</summary>
-    public (long Width, long Height) GetSquareSize() => PixelAspect switch
-    {
-        > 1 and <= AspectMax => ((long)Math.Round(Width * PixelAspect), Height),
-        < 1 and >= 1 / AspectMax => (Width, (long)Math.Round(Height / PixelAspect)),
-        _ => (Width, Height),
-    };
+    /// <summary>Returns the size with square pixels, before rotation.</summary>
+    public (long Width, long Height) GetSquareSize() => SquarePixels.GetSize(Width, Height, PixelAspect);
 }
