@@ -232,7 +232,7 @@ public sealed record ImageUrl
         if (SourceFormats?.ConvertedToJpeg.Contains(source.Format) == true) return ImageFormat.Jpeg;
         if (PreferredFormats is not null) return FormatPreference.Choose(PreferredFormats, Transform, source);
         return Negotiable.Count == 0
-            ? source.Format.ToOutputFormat()
+            ? FormatNegotiation.GetDefault(Transform, source)
             : FormatNegotiation.KeepIfDisplayable(AcceptHeader.Parse(accept), Transform, source);
     }
 

@@ -57,7 +57,7 @@ public sealed class TransformErrorTests
     [InlineData("metadata", "all", "none")]
     [InlineData("color", "p3")]
     [InlineData("animation", "last")]
-    [InlineData("frames", "0", "1001")]
+    [InlineData("frames", "0", "100001")]
     public void Parse_WithInvalidValue_ReportsParameterAndAllowedValues(string name, params string[] values)
     {
         foreach (var value in values)

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Formats;
+
 namespace Millrace.Imaging.Conversions;
 
 /// <summary>The outcome of a conversion: either an image or a failure with a reason.</summary>
@@ -24,6 +26,16 @@ public sealed record ConversionOutcome(
 
     public static ConversionOutcome From(ConversionFailure failure, string reason, ConversionTiming timing = default) =>
         new(null, failure, reason, timing);
+
+    /// <summary>Turns an image that exceeds <c>max-bytes</c> into a failure, and then disposes the image.</summary>
+    public ConversionOutcome LimitBytes(int? bytesMax)
+    {
+        if (Image is null || bytesMax is null || Image.Bytes.Length <= bytesMax) return this;
+        using var image = Image;
+        var reason = FormattableString.Invariant(
+            $"The {image.Format.Title()} needs at least {image.Bytes.Length:N0} bytes; max-bytes is {bytesMax:N0}.");
+        return From(ConversionFailure.OutputTooLarge, reason, Timing);
+    }
 }
 
 /// <summary>The time that a conversion spent in each stage.</summary>

@@ -194,8 +194,8 @@ public static partial class TransformParameters
             DescribeDefaultsByFormat(a => a.Quality), "75", Set<int>((t, v) => t with { Quality = v }),
             t => TransformSerializer.Number(t.Quality)),
         Create("max-bytes", Values.Integer(1, Values.IntegerMax),
-            "Maximum output size in bytes. The quality is reduced until the output fits or the lowest quality is "
-            + "reached. Encoding can take up to 8 times as long.",
+            "Maximum output size in bytes. The quality is reduced until the output fits. If it cannot fit, the "
+            + "conversion fails with output-too-large. Encoding can take up to 8 times as long.",
             "no limit", "50000", Set<int>((t, v) => t with { BytesMax = v }),
             t => TransformSerializer.Number(t.BytesMax)),
         Create("auto-quality", AutoQualityValue.Value,
@@ -238,12 +238,13 @@ public static partial class TransformParameters
             "all", "50", Set<int>((t, v) => t with { FramesMax = v }), t => TransformSerializer.Number(t.FramesMax)),
         Create("palette", Palettes.Value,
             "Whether PNG output uses a palette of up to 256 colors, which reduces the file size. The value 'auto' uses "
-            + "a palette if 256 colors are sufficient, and 'source' also if the source image has one.",
+            + "a palette only if no color is lost, and 'source' also if the source image has one.",
             "auto", "false", Set<PaletteUse>((t, v) => t with { Palette = v }),
             t => TransformSerializer.Name(Palettes, t.Palette, PaletteUse.Auto)),
         Create("on-damage", Damages.Value,
             "How to handle an image with missing or corrupt pixel data. 'refuse' rejects the image. 'keep' converts "
-            + "the readable data and adds the Millrace-Damaged response header.",
+            + "the readable data and adds the Millrace-Damaged response header. It also accepts an SVG, PDF or "
+            + "Illustrator file of which visible content cannot be drawn.",
             "refuse", "keep", Set<bool>((t, v) => t with { KeepsDamaged = v }),
             t => TransformSerializer.Name(Damages, t.KeepsDamaged, false)),
     ];

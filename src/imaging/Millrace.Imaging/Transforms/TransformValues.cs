@@ -16,7 +16,7 @@ internal static class TransformValues
     public const int DensityMax = 100;
 
     /// <summary>The maximum value of the <c>frames</c> parameter.</summary>
-    public const int FramesMax = 1_000;
+    public const int FramesMax = 100_000;
 
     /// <summary>The largest integer that a parameter accepts.</summary>
     public const int IntegerMax = 999_999_999;

@@ -18,6 +18,11 @@ internal sealed record ConversionContext(string RequestId, string TraceParent, s
     /// <inheritdoc cref="ParsedTransform.NamesPosition"/>
     public bool NamesPosition { get; init; }
 
+    /// <summary>
+    /// The size above which the result is rejected. It is null for image URLs, which only aim at their limit.
+    /// </summary>
+    public int? ResultBytesMax { get; init; }
+
     /// <summary>The requested metadata for an info request, or null for a conversion.</summary>
     public InfoUrl? Info { get; init; }
 

@@ -40,6 +40,7 @@ internal sealed partial class ConversionStage(
     {
         if (call.Info is null && written.Check(call) is { } unwritten) return new(null, unwritten);
         var outcome = await ConvertAsync(call, upload, aborted, cancellationToken);
+        outcome = outcome.LimitBytes(call.ResultBytesMax);
 
         // The duration of a hung or retried conversion does not predict how long other requests will wait.
         if (outcome.Timing.Attempts == 1) admitted.Converted = outcome.Timing.Converted;

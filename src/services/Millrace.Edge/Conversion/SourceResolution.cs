@@ -22,6 +22,7 @@ internal static class SourceResolution
         call = call with { Header = first.Header, BytesIn = upload.Source.Length + upload.Watermark.Length };
         if (ToProblem(first) is { } unreadable) return (call, unreadable);
         var source = first.Header!;
+        call = call with { Transform = call.Transform.KeepAnimation(source), ResultBytesMax = call.Transform.BytesMax };
         if (call.Transform.Format.IsAuto)
         {
             var complete = ContentHeuristics.Complete(source, upload.Source.Span);

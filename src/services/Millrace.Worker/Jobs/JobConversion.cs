@@ -107,6 +107,7 @@ internal sealed class JobConversion(
     private async Task<TransformOutcome> StoreAsync(
         JobAttempt job, JobTransform transform, int number, ConversionOutcome outcome)
     {
+        outcome = outcome.LimitBytes(ParseTransform(transform.Transform)?.BytesMax);
         if (outcome.Image is not { } image)
             return new(transform.Name, null, new JobFailure(outcome.Failure!.Value, outcome.Reason));
         var key = JobKeys.Result(job.Record.Tenant, job.Record.Id, job.Attempt, number);

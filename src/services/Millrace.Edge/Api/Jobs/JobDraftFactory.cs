@@ -33,7 +33,7 @@ internal sealed class JobDraftFactory(
         foreach (var (name, transform, namesPosition) in requested.Transforms)
         {
             var (resolved, problem) = SourceResolution.Resolve(call with { Transform = transform }, upload, accept);
-            problem ??= written.Check(resolved);
+            problem ??= written.Check(resolved) ?? CheckBytesMax(resolved);
             if (problem is not null) return (null, WithTransformName(problem, name, requested));
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
             var final = SourceResolution.ApplyFocalPoint(resolved with { NamesPosition = namesPosition }, upload);
@@ -65,6 +65,15 @@ internal sealed class JobDraftFactory(
         };
         return (draft, null);
     }
+
+    // A job stores only its resolved transform, which has no max-bytes for a format without a quality.
+    private static Problem? CheckBytesMax(ConversionContext call) => call.ResultBytesMax == call.Transform.BytesMax
+        ? null
+        : new(ProblemKinds.BadParameter,
+            "max-bytes needs a lossy format, which format=auto does not select for this image. Name the format.")
+        {
+            Parameter = "max-bytes",
+        };
 
     private bool IsQuarantined(string tenant, DraftImage source, Transform transform, Upload upload)
     {
