@@ -32,6 +32,10 @@ public sealed class BackupTests : IDisposable
         await load;
 
         await Shell.RunAsync(_folder["backup"], "sha256sum --check SHA256SUMS", new Dictionary<string, string>());
+        var listed = File.ReadAllText(_folder["backup/SHA256SUMS"]);
+        Assert.All(
+            _folder.Files.Where(file => file.StartsWith("backup/snapshots/", StringComparison.Ordinal)),
+            file => Assert.Contains(file["backup/".Length..] + "\n", listed));
         await RunAsync(0, "restore", "restored");
         await using var restored = Serve("restored");
         using var reader = await restored.ConnectAsync();

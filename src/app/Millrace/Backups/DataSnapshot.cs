@@ -89,6 +89,8 @@ internal sealed class DataSnapshot(string data) : IDisposable
         _ = BackupDirectory.Write(path, Stream.Null);
         using (var copy = BackupDatabases.OpenDraft(path))
         {
+            // A failed copy is discarded, and SQLite would leave its journal beside it.
+            copy.Execute("PRAGMA journal_mode = OFF");
             source.BackupDatabase(copy);
             if (copy.QueryInt64("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'") > 0)
                 throw new InvalidDataException($"'{source.DataSource}' is corrupt. Restore the previous backup.");
