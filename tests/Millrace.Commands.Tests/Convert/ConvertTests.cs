@@ -289,7 +289,7 @@ public sealed class ConvertTests : IDisposable
     {
         string[] convert = [_folder["in"], _folder["out"], "--width", "50", "--continue"];
         foreach (var name in new[] { "done", "missing", "changed" }) _folder.Write($"in/{name}.jpg", Photo);
-        foreach (var name in new[] { "done", "changed" }) _folder.Write($"out/{name}.jpg", [1]);
+        foreach (var name in new[] { "done", "changed" }) _folder.Write($"out/{name}.jpg", Photo);
         File.SetLastWriteTimeUtc(_folder["out/changed.jpg"], DateTime.UnixEpoch);
 
         var (exitCode, _, errors) = await RunAsync(convert);
@@ -297,7 +297,7 @@ public sealed class ConvertTests : IDisposable
 
         Assert.True(exitCode == 0, errors);
         Assert.Contains("2 converted, 0 failed", errors, StringComparison.Ordinal);
-        Assert.Equal([1], File.ReadAllBytes(_folder["out/done.jpg"]));
+        Assert.Equal(Photo, File.ReadAllBytes(_folder["out/done.jpg"]));
         Assert.Equal((0, "millrace: All output files are already up to date."), (again, nothing.Trim()));
     }
 

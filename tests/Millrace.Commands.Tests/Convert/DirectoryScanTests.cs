@@ -49,20 +49,20 @@ public sealed partial class DirectoryScanTests : IDisposable
     [Theory]
     [InlineData("out/a", "out")]
     [InlineData("in/linked", null)]
-    public async Task Convert_ReplacesAFileBehindALink_AndWarnsWithoutFollowLinks(string link, string? output)
+    public async Task Convert_ReplacesAFileBehindALink_OnlyWithFollowLinks(string link, string? output)
     {
         var outside = _folder.Write("private/photo.jpg", Photo);
         Directory.CreateDirectory(_folder["out"]);
         File.CreateSymbolicLink(_folder[link], "../private");
         string[] convert = ["convert", _folder["in"], output is null ? "--in-place" : _folder[output], "--width", "50"];
 
-        var warned = await MillraceProcess.RunAsync(convert);
-        var silent = await MillraceProcess.RunAsync([.. convert, "--follow-links"]);
+        var refused = await MillraceProcess.RunAsync(convert);
 
-        Assert.Equal((0, 0), (warned.ExitCode, silent.ExitCode));
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains(outside, refused.Errors);
+        Assert.Equal(Photo, File.ReadAllBytes(outside));
+        Assert.Equal(0, (await MillraceProcess.RunAsync([.. convert, "--follow-links"])).ExitCode);
         Assert.NotEqual(Photo, File.ReadAllBytes(outside));
-        Assert.Contains(outside, warned.Errors);
-        Assert.DoesNotContain(outside, silent.Errors);
     }
 
     [Theory]
@@ -100,7 +100,7 @@ public sealed partial class DirectoryScanTests : IDisposable
 
         Assert.Equal(0, await ConvertAsync(_folder["in"], _folder["out"]));
         Assert.Equal(0, await ConvertAsync(_folder["in"], _folder["mirror"]));
-        Assert.Equal(0, await ConvertAsync(_folder["in"], "--in-place"));
+        Assert.Equal(0, await ConvertAsync(_folder["in"], "--in-place", "--metadata", "strip"));
 
         Assert.All(
             ["out/latest/photo.jpg", "mirror/a/photo.jpg", "in/a/photo.jpg"],

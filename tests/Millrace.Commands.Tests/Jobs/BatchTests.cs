@@ -39,11 +39,11 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
-    public async Task Submit_ReplacesAResultBehindALink_AndWarns()
+    public async Task Submit_ReplacesAResultBehindALink_OnlyWithFollowLinks()
     {
         var photo = TestFiles.Photo(Photos[0]);
         _folder.Write("in/2026/a.jpg", photo);
-        var outside = _folder.Write("disk/a.webp", [1]);
+        var outside = _folder.Write("disk/a.webp", photo);
         Directory.CreateDirectory(_folder["out"]);
         File.CreateSymbolicLink(_folder["in/latest"], "2026");
         File.CreateSymbolicLink(_folder["out/2026"], "../disk");
@@ -51,8 +51,10 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
 
         var (exitCode, errors) = await SubmitAsync("--watch", "--transform", Query);
 
-        Assert.True(exitCode == 0, errors);
+        Assert.Equal(1, exitCode);
         Assert.Contains(outside, errors, StringComparison.Ordinal);
+        Assert.Equal(photo, File.ReadAllBytes(outside));
+        Assert.Equal(0, (await SubmitAsync("--watch", "--transform", Query, "--follow-links")).ExitCode);
         Assert.Equal(await Service.ConvertToBytesAsync(photo, Query), File.ReadAllBytes(outside));
     }
 

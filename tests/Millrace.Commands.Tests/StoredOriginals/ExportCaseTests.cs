@@ -40,13 +40,13 @@ public sealed class ExportCaseTests(ShopServer server) : IDisposable
         await _shop.StoreAsync("Bags/a.jpg", "bags/a.jpg", "bags/B.jpg");
         _shop.Write("out/bags/b.jpg");
 
-        await _shop.RunAsync(0, "export", _shop.Disk["out"], "--delete");
+        await _shop.RunAsync(0, "export", _shop.Disk["out"], "--delete", "--force");
 
-        Assert.Equal(["out/Bags/a.jpg", "out/bags/B.jpg", "out/bags/a.jpg"], _shop.Disk.Files);
+        Assert.Equal(["out/Bags/a.jpg", "out/bags/B.jpg", "out/bags/a.jpg"], _shop.Images);
     }
 
     private IEnumerable<string> ListFiles(string directory) =>
-        _shop.Disk.Files.Where(file => file.StartsWith(directory + "/", StringComparison.Ordinal));
+        _shop.Images.Where(file => file.StartsWith(directory + "/", StringComparison.Ordinal));
 
     // The disk starts with the files in "before", and its files end up in "after". It exists only in the namespace.
     private async Task<string> ExportToFatAsync(int exitCode)
@@ -54,7 +54,7 @@ public sealed class ExportCaseTests(ShopServer server) : IDisposable
         var script = $"""
             cd "$0" && mkdir -p fat before && /usr/sbin/mkfs.vfat -C fat.img 16384 >/dev/null || exit 9
             fusefat -o rw+ fat.img fat >/dev/null 2>&1 && cp -r before/. fat || exit 9
-            {_shop.FormatCommand("export", "fat", "--delete")}
+            {_shop.FormatCommand("export", "fat", "--delete", "--force")}
             status=$?
             cp -r fat after && exit $status
             """;

@@ -17,12 +17,12 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
         _shop.Link("out/latest", "2026");
         _shop.Link("out/elsewhere", "../private");
 
-        await _shop.RunAsync(0, "export", Out, "--delete");
+        await _shop.RunAsync(0, "export", Out, "--delete", "--force");
 
         Assert.Equal(
             ["out/2026/a.jpg", "out/2026/b.jpg", "out/elsewhere/c.jpg", "out/latest/a.jpg", "out/latest/b.jpg",
                 "out/shot.cr2", "private/c.jpg"],
-            _shop.Disk.Files);
+            _shop.Images);
         Assert.Equal(Shop.Image("latest/b.jpg"), Read("out/2026/b.jpg"));
     }
 
@@ -33,13 +33,13 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
         string[] kept = ["out/.Trash-0/t.jpg", "out/a.jpg", "out/a.jpg.bak", "out/data/objects/contents/ab/abcd"];
         _shop.Write([.. kept, "out/stale.jpg"]);
 
-        await _shop.RunAsync(0, "export", Out, "--delete");
+        await _shop.RunAsync(0, "export", Out, "--delete", "--force");
 
-        Assert.Equal(kept, _shop.Disk.Files);
+        Assert.Equal(kept, _shop.Images);
     }
 
     [Fact]
-    public async Task Export_WritesThroughALinkedDirectory_AndWarnsAboutReplacedFiles()
+    public async Task Export_WritesThroughALinkedDirectory_AndKeepsOtherFilesUntilForced()
     {
         await _shop.StoreAsync("sub/a.jpg", "sub/new.jpg", "b.jpg", "c.jpg");
         _shop.Write("private/a.jpg", "private/b.jpg", "private/c.jpg");
@@ -47,15 +47,14 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
         _shop.Link("out/b.jpg", "../private/b.jpg");
         _shop.Link("out/.c.jpg.part", "../private/c.jpg");
 
-        var output = await _shop.RunAsync(0, "export", Out, "--delete");
+        var output = await _shop.RunAsync(1, "export", Out, "--delete", "--follow-links");
 
         Assert.Contains(_shop.Disk["private/a.jpg"], output);
-        Assert.DoesNotContain("new.jpg", output);
-        Assert.All(["a.jpg", "new.jpg"], file => Assert.Equal(Shop.Image("sub/" + file), Read("private/" + file)));
-        Assert.All(["private/b.jpg", "private/c.jpg"], file => Assert.Equal(Shop.Image(file), Read(file)));
-        _shop.Write("private/a.jpg");
-        Assert.DoesNotContain("warning", await _shop.RunAsync(0, "export", Out, "--follow-links"));
+        Assert.Equal(Shop.Image("private/a.jpg"), Read("private/a.jpg"));
+        Assert.Equal(Shop.Image("sub/new.jpg"), Read("private/new.jpg"));
+        await _shop.RunAsync(0, "export", Out, "--force");
         Assert.Equal(Shop.Image("sub/a.jpg"), Read("private/a.jpg"));
+        Assert.All(["private/b.jpg", "private/c.jpg"], file => Assert.Equal(Shop.Image(file), Read(file)));
     }
 
     [Fact]
@@ -68,7 +67,7 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
 
         Assert.Contains("2 failed", await _shop.RunAsync(1, "export", Out));
 
-        Assert.Equal(["out/2026/a.jpg", "out/latest/a.jpg"], _shop.Disk.Files);
+        Assert.Equal(["out/2026/a.jpg", "out/latest/a.jpg"], _shop.Images);
     }
 
     [Fact]
@@ -77,10 +76,10 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
         await _shop.StoreAsync("a.jpg");
         _shop.Write("out/b.jpg", "out/c.jpg");
 
-        await _shop.RunOnTerminalAsync(1, "", "export", Out, "--delete");
-        await _shop.RunAsync(1, "export", Out, "--delete", "--max-delete", "0");
+        await _shop.RunOnTerminalAsync(1, "", "export", Out, "--delete", "--force");
+        await _shop.RunAsync(1, "export", Out, "--delete", "--force", "--max-delete", "0");
 
-        Assert.Equal(["out/b.jpg", "out/c.jpg"], _shop.Disk.Files);
+        Assert.Equal(["out/b.jpg", "out/c.jpg"], _shop.Images);
     }
 
     [Fact]
@@ -91,7 +90,7 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
 
         await _shop.RunAsync(0, "export", _shop.Disk.Path);
 
-        Assert.Equal(names, _shop.Disk.Files);
+        Assert.Equal(names, _shop.Images);
     }
 
     private byte[] Read(string file) => File.ReadAllBytes(_shop.Disk[file]);

@@ -54,17 +54,4 @@ public sealed class FolderCommandTests(ShopServer server) : IDisposable
         await _shop.RunAsync(0, command, "a.jpg", "b.jpg", "--overwrite");
         Assert.Equal(Shop.Image("a.jpg"), await _shop.ReadAsync("b.jpg"));
     }
-
-    [Fact]
-    public async Task DeletePrefix_ThatMatchesOtherFolders_NamesThemAndAsksOnATerminal()
-    {
-        await _shop.StoreAsync("bags/a.jpg", "shoes/a.jpg", "shoes-archive/a.jpg");
-
-        await _shop.RunOnTerminalAsync(1, "n", "delete", "--prefix", "shoes");
-        await _shop.AssertStoredAsync("bags/a.jpg", "shoes/a.jpg", "shoes-archive/a.jpg");
-        await _shop.RunOnTerminalAsync(0, "n", "delete", "--prefix", "bags");
-        Assert.Contains("shoes-archive/", await _shop.RunAsync(0, "delete", "--prefix", "shoes"));
-
-        await _shop.AssertStoredAsync();
-    }
 }

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http.Extensions;
+using Millrace.Engines;
 using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.StoredOriginals;
@@ -12,20 +14,18 @@ public sealed class ImportTests(ShopServer server) : IDisposable
     public void Dispose() => _shop.Dispose();
 
     [Theory]
-    [InlineData("old mount point", 0)]
-    [InlineData("new mount point", 0)]
+    [InlineData("mount point", 0)]
     [InlineData(".keep", 0)]
     [InlineData("NOT_MOUNTED", 1)]
     [InlineData("dangling link", 1)]
     public async Task Delete_WhenADiskIsMissing_SparesOnlyItsOriginalsUnlessForced(string kind, int forcedExitCode)
     {
         var hasNote = kind is ".keep" or "NOT_MOUNTED";
-        if (hasNote || kind == "old mount point") Directory.CreateDirectory(_shop.Disk["in/nas"]);
+        if (hasNote || kind == "mount point") Directory.CreateDirectory(_shop.Disk["in/nas"]);
         await _shop.StoreAsync("nas/2026/a.jpg", "nas-old/b.jpg", "old.jpg");
         _shop.Write("in/new.jpg");
         if (hasNote) _shop.Disk.Write("in/nas/" + kind, []);
         if (kind == "dangling link") _shop.Link("in/nas", _shop.Disk["gone"]);
-        if (kind == "new mount point") Directory.CreateDirectory(_shop.Disk["in/nas"]);
 
         var output = await _shop.RunAsync(1, "import", In, "--delete");
 
@@ -35,20 +35,44 @@ public sealed class ImportTests(ShopServer server) : IDisposable
         await _shop.AssertStoredAsync("new.jpg");
     }
 
-    [Theory]
-    [InlineData("in/2026/june/b.jpg")]
-    [InlineData("in/2026/june")]
-    public async Task Delete_AfterAFoldersLastImageWasRemoved_DeletesItsOriginal(string removed)
+    [Fact]
+    public async Task Delete_AfterAFileCameAndWentInAMountPoint_SparesItsOriginals_AndDoesTheRest()
     {
-        _shop.Write("in/a.jpg", "in/2026/june/b.jpg");
-        _shop.Link("in/latest", "2026");
-        await _shop.RunAsync(0, "import", In);
-        File.Delete(_shop.Disk["in/2026/june/b.jpg"]);
-        if (Directory.Exists(_shop.Disk[removed])) Directory.Delete(_shop.Disk[removed]);
+        Directory.CreateDirectory(_shop.Disk["in/nas"]);
+        await _shop.StoreAsync("nas/a.jpg", "old.jpg");
+        _shop.Write("in/new.jpg");
+        File.Delete(_shop.Disk.Write("in/nas/test", []));
 
-        await _shop.RunAsync(0, "import", In, "--delete");
+        await _shop.RunAsync(1, "import", In, "--delete");
+
+        await _shop.AssertStoredAsync("nas/a.jpg", "new.jpg");
+    }
+
+    [Fact]
+    public async Task Import_WhileNoKernelIsAvailable_Retries()
+    {
+        _shop.Write("in/a.jpg");
+        var uploads = 0;
+        await using var busy = await StubServer.StartAsync(context =>
+        {
+            if (context.Request.Method != "PUT" || Interlocked.Increment(ref uploads) > 2)
+            {
+                context.Response.Headers["Millrace-Region"] = "other";
+                var location = new Uri(server.Service.Address, context.Request.GetEncodedPathAndQuery());
+                context.Response.StatusCode = 307;
+                context.Response.Headers.Location = location.AbsoluteUri;
+                return Task.CompletedTask;
+            }
+            context.Response.StatusCode = 503;
+            context.Response.Headers.RetryAfter = "1";
+            return Task.CompletedTask;
+        });
+        using var shop = new Shop(busy.Endpoint, _shop.Tenant);
+
+        await shop.RunAsync(0, "import", In);
 
         await _shop.AssertStoredAsync("a.jpg");
+        Assert.Equal(3, uploads);
     }
 
     [Fact]
@@ -59,7 +83,8 @@ public sealed class ImportTests(ShopServer server) : IDisposable
 
         await RunAsync(0, "import", In, "--delete");
         await _shop.AssertStoredAsync("shoes/c.jpg", "shoes-old/d.jpg");
-        await RunAsync(0, "delete", "--prefix", "shoes");
+        await RunAsync(1, "delete", "--prefix", "shoes");
+        await RunAsync(0, "delete", "--prefix", "shoe");
         await _shop.AssertStoredAsync();
         await RunAsync(1, "trash", "empty");
 

@@ -56,9 +56,9 @@ public sealed class NameFormTests(ShopServer server) : IDisposable
         await _shop.StoreAsync($"{stored}/{stored}.jpg", $"{stored}/new.jpg");
         _shop.Write($"local/{local}/{local}.jpg");
 
-        await _shop.RunAsync(0, "export", Local, "--delete");
+        await _shop.RunAsync(0, "export", Local, "--delete", "--force");
 
-        Assert.Equal([$"local/{local}/{local}.jpg", $"local/{local}/new.jpg"], _shop.Disk.Files);
+        Assert.Equal([$"local/{local}/{local}.jpg", $"local/{local}/new.jpg"], _shop.Images);
         Assert.Equal(Image($"{stored}/{stored}.jpg"), File.ReadAllBytes($"{Local}/{local}/{local}.jpg"));
     }
 
@@ -71,9 +71,9 @@ public sealed class NameFormTests(ShopServer server) : IDisposable
         await _shop.AssertStoredAsync("a.jpg");
         await _shop.RunAsync(0, "import", Local, "--exact-names");
         await _shop.RunAsync(1, "export", _shop.Disk["out"]);
-        Assert.Single(Directory.GetFiles(_shop.Disk["out"]));
+        Assert.Single(Directory.GetFiles(_shop.Disk["out"], "*.jpg"));
         await _shop.RunAsync(0, "export", _shop.Disk["out"], "--exact-names");
-        Assert.Equal(3, Directory.GetFiles(_shop.Disk["out"]).Length);
+        Assert.Equal(3, Directory.GetFiles(_shop.Disk["out"], "*.jpg").Length);
         await _shop.RunAsync(1, "rename", "/", "b/", "--overwrite");
         await _shop.AssertStoredAsync($"{Composed}.jpg", $"{Decomposed}.jpg", "b/a.jpg");
     }

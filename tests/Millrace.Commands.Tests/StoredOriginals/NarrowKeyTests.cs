@@ -21,7 +21,11 @@ public sealed class NarrowKeyTests(ManagedServer server) : IClassFixture<Managed
         Assert.Equal([$"shoes/{Decomposed}.jpg", $"shoes2/{Composed}.jpg"], await ListAsync());
         await server.RunAsync($"originals delete shoes2/{Decomposed}.jpg {delete}");
         Assert.Single(await ListAsync());
+
+        // This key cannot find out what else the prefix matches.
         var (code, _, errors) = await server.TryRunAsync($"originals delete --prefix shoes {delete}");
+        Assert.Equal((1, 1), (code, (await ListAsync()).Count()));
+        (code, _, errors) = await server.TryRunAsync($"originals delete --prefix shoes/ {delete}");
         Assert.True(code == 0, errors);
         Assert.Empty(await ListAsync());
         await UndoAsync(errors.Replace("delete.key", "write.key", StringComparison.Ordinal));

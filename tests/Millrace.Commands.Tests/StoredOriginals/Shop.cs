@@ -45,6 +45,9 @@ internal sealed class Shop : IDisposable
 
     public TemporaryDirectory Disk { get; } = new();
 
+    /// <summary>The files on the disk, without the records of exports.</summary>
+    public IEnumerable<string> Images => Disk.Files.Where(file => Path.GetFileName(file) != ".millrace-export");
+
     public OriginalsClient Originals => _client.Originals;
 
     /// <summary>Returns an image whose content identifies a name.</summary>

@@ -38,8 +38,7 @@ internal static class Conversion
             await using var services = Compose(arguments, [.. work.Items.Select(item => item.Input).Distinct()]);
             var pool = services.GetRequiredService<KernelPool>();
             await pool.StartAsync(cancellationToken);
-            work.Target?.PrintWarning();
-            var report = await ConvertAllAsync(pool, work, watermark, cancellationToken);
+            var report = await ConvertAllAsync(pool, arguments, work, watermark, cancellationToken);
             await pool.StopAsync(CancellationToken.None);
             report.Print();
             work.PrintCollisions();
@@ -64,10 +63,15 @@ internal static class Conversion
     }
 
     private static async Task<Report> ConvertAllAsync(
-        KernelPool pool, WorkList work, byte[] watermark, CancellationToken cancellationToken)
+        KernelPool pool, ConvertArguments arguments, WorkList work, byte[] watermark,
+        CancellationToken cancellationToken)
     {
         var report = new Report(TimeProvider.System, work.Items.Count) { Skipped = work.Content?.Failed ?? 0 };
-        var converter = new ImageConverter(pool, watermark, BytesMax, report);
+        var converter = new ImageConverter(pool, watermark, BytesMax, report)
+        {
+            Target = work.Target,
+            InPlace = arguments.InPlace ? new(arguments.Query) : null,
+        };
         await report.ShowAsync(() => Parallel.ForEachAsync(
             work.Items.GroupBy(item => item.Input),
             new ParallelOptions

@@ -28,7 +28,8 @@ internal static class ConvertCommand
 
     private static readonly Option<bool> InPlace = new("--in-place")
     {
-        Description = "Overwrite the input files. Each file is replaced only after its result is fully written.",
+        Description = "Overwrite the input files. Makes 'keep' the default of --metadata, --color, --depth and --hdr. "
+            + "A file that would lose pages, frames or metadata is not changed, and counts as failed.",
     };
 
     private static readonly Option<bool> Continue = new("--continue")

@@ -28,9 +28,6 @@ internal sealed record DirectoryContent(
     /// <inheritdoc cref="DirectoryWalk.Directories"/>
     public IReadOnlyList<string> Directories { get; private init; } = [];
 
-    /// <summary>The files that are ignored.</summary>
-    public IReadOnlyList<string> Ignored { get; private init; } = [];
-
     /// <summary>The number of skipped files that count as failed.</summary>
     public int Failed => Others.Count + Unreachable.Count(path => !IsIgnored(path));
 
@@ -57,7 +54,6 @@ internal sealed record DirectoryContent(
         {
             Own = walk.Own,
             Directories = walk.Directories,
-            Ignored = [.. files[false].Where(IsIgnored)],
         };
     }
 

@@ -11,7 +11,6 @@ internal readonly partial record struct FileIdentity(uint DeviceMajor, uint Devi
 {
     private const int CurrentDirectory = -100; // AT_FDCWD
     private const uint TypeAndInodeMask = 0x101; // STATX_TYPE | STATX_INO
-    private const uint TimesMask = 0x840; // STATX_BTIME | STATX_MTIME
 
     /// <summary>
     /// Returns the identity of the file at a path, or null if the file does not exist or is inaccessible.
@@ -24,24 +23,6 @@ internal readonly partial record struct FileIdentity(uint DeviceMajor, uint Devi
     /// <summary>Returns whether two paths lead to the same existing file.</summary>
     public static bool AreSame(string path, string other) =>
         FromPath(path) is { } identity && identity == FromPath(other);
-
-    /// <summary>
-    /// Returns when a file was created and last modified, or null if its file system does not record both.
-    /// <see cref="File.GetCreationTime(string)"/> would return another time in that case.
-    /// </summary>
-    public static (DateTimeOffset Created, DateTimeOffset Modified)? GetTimes(string path)
-    {
-        if (statx(CurrentDirectory, path, 0, TimesMask, out var found) != 0) return null;
-        if ((found.Mask & TimesMask) != TimesMask) return null;
-        if (ToTime(found.CreatedSeconds, found.CreatedNanoseconds) is not { } created) return null;
-        return ToTime(found.ModifiedSeconds, found.ModifiedNanoseconds) is { } modified ? (created, modified) : null;
-    }
-
-    // Some file systems report zero for a time that they do not know.
-    private static DateTimeOffset? ToTime(long seconds, uint nanoseconds) =>
-        seconds > 0 && seconds < DateTimeOffset.MaxValue.ToUnixTimeSeconds()
-            ? DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanoseconds / TimeSpan.NanosecondsPerTick)
-            : null;
 
     private static FileKind GetKind(ushort mode) => (mode & 0xF000) switch // S_IFMT
     {
@@ -57,13 +38,8 @@ internal readonly partial record struct FileIdentity(uint DeviceMajor, uint Devi
     [StructLayout(LayoutKind.Explicit, Size = 256)]
     private struct Status
     {
-        [FieldOffset(0)] public uint Mask;
         [FieldOffset(28)] public ushort Mode;
         [FieldOffset(32)] public ulong Number;
-        [FieldOffset(80)] public long CreatedSeconds;
-        [FieldOffset(88)] public uint CreatedNanoseconds;
-        [FieldOffset(112)] public long ModifiedSeconds;
-        [FieldOffset(120)] public uint ModifiedNanoseconds;
         [FieldOffset(136)] public uint DeviceMajor;
         [FieldOffset(140)] public uint DeviceMinor;
     }

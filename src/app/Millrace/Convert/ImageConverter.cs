@@ -11,6 +11,12 @@ namespace Millrace.Convert;
 /// </summary>
 internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long bytesMax, Report report)
 {
+    /// <summary>The output directory, or null if the output is a file.</summary>
+    public TargetDirectory? Target { get; init; }
+
+    /// <summary>Null unless the results replace their sources.</summary>
+    public InPlaceRule? InPlace { get; init; }
+
     /// <summary>Converts one input and adds the outcome of each item to the report.</summary>
     public async Task ConvertAsync(string input, IReadOnlyList<WorkItem> items, CancellationToken cancellationToken)
     {
@@ -31,7 +37,7 @@ internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long byt
             {
                 // A size that failed as part of a group is converted again as the first of a later request.
                 if (index != first && outcome.Image is null) continue;
-                await WriteAsync(items[index], outcome, cancellationToken);
+                await WriteAsync(items[index], source, outcome, cancellationToken);
                 left[index] = null;
             }
         }
@@ -54,7 +60,8 @@ internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long byt
         return null;
     }
 
-    private async Task WriteAsync(WorkItem item, ConversionOutcome outcome, CancellationToken cancellationToken)
+    private async Task WriteAsync(
+        WorkItem item, byte[] source, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
         using var image = outcome.Image;
         if (image is null)
@@ -64,12 +71,16 @@ internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long byt
         }
         try
         {
-            await ImageFile.WriteAsync(item.Output, image.Bytes, cancellationToken);
-            report.AddSuccess(0, image.Bytes.Length);
+            Target?.CheckWrite(item.Output);
+            var bytes = InPlace?.Apply(source, image, item.Transform) ?? image.Bytes;
+            if (InPlace is null) await ImageFile.WriteAsync(item.Output, bytes, cancellationToken);
+            else await ImageFile.ReplaceAsync(item.Output, bytes, cancellationToken);
+            report.AddSuccess(0, bytes.Length);
             if (image.IsDamaged) report.AddDamaged(item.Input);
             report.AddWarnings(item.Input, image.Warnings);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (
+            exception is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             report.AddFailure(item.Input, exception.Message);
         }

@@ -55,10 +55,7 @@ internal static class ImageFile
         return read.Length == read.Capacity ? read.GetBuffer() : read.ToArray();
     }
 
-    /// <summary>
-    /// Writes an image atomically by writing a temporary file and renaming it. An existing file is replaced only after
-    /// the new file is flushed to disk, and its permissions are preserved.
-    /// </summary>
+    /// <summary>Writes an image to stdout or to a file. Replaces only a file that is empty or is an image.</summary>
     public static async Task WriteAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
         if (path == ConvertArguments.StandardStream)
@@ -67,6 +64,18 @@ internal static class ImageFile
             await output.WriteAsync(bytes, cancellationToken);
             return;
         }
+        var hasContent = FileIdentity.FromPath(path) is { Kind: FileKind.Regular } && new FileInfo(path).Length > 0;
+        if (hasContent && !IsReplaceable(path, bytes.Span))
+            throw new IOException($"'{path}' is another kind of file, so it was not replaced. Specify another output.");
+        await ReplaceAsync(path, bytes, cancellationToken);
+    }
+
+    /// <summary>
+    /// Writes an image atomically by writing a temporary file and renaming it. An existing file is replaced only after
+    /// the new file is flushed to disk, and its permissions are preserved.
+    /// </summary>
+    public static async Task ReplaceAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
         if (FileIdentity.FromPath(path) is { Kind: FileKind.Special })
             throw new IOException($"'{path}' is a device, a pipe or a socket. Specify a file, or - for stdout.");
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
@@ -83,6 +92,13 @@ internal static class ImageFile
     /// <summary>Returns whether a file can be the incomplete output of a command that was killed.</summary>
     public static bool IsTemporary(string path) =>
         Path.GetFileName(path).StartsWith('.') && path.EndsWith(TemporarySuffix, StringComparison.Ordinal);
+
+    // Millrace reads documents and videos too, but a picture is no newer version of one. A RAW file looks like a TIFF.
+    private static bool IsReplaceable(string path, ReadOnlySpan<byte> replacement)
+    {
+        if (ImageFileExtensions.IsRaw(Path.GetExtension(path)) || DetectFormat(path) is not { } format) return false;
+        return ImageFormats.OutputFormats.Contains(format) || format == HeaderProbe.DetectFormat(replacement);
+    }
 
     // The name is the same in every run, so that the next run removes the file that a killed one left.
     private static string GetTemporaryName(string name) =>

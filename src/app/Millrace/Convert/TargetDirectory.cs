@@ -6,17 +6,16 @@ using Millrace.Hosting;
 namespace Millrace.Convert;
 
 /// <summary>A directory that a command writes into. Detects the links that lead out of it. Thread-safe.</summary>
-/// <param name="expectsLinks">Whether the user has passed <see cref="FollowLinks"/>.</param>
-internal sealed partial class TargetDirectory(string root, bool expectsLinks)
+/// <param name="followsLinks">Whether the user has passed <see cref="FollowLinks"/>.</param>
+internal sealed partial class TargetDirectory(string root, bool followsLinks)
 {
     private const int PathBytesMax = 4096; // PATH_MAX
 
     private readonly ConcurrentDictionary<string, string> _resolved = [];
-    private readonly ConcurrentBag<string> _replacedOutside = [];
 
     public static Option<bool> FollowLinks { get; } = new("--follow-links")
     {
-        Description = "Do not warn when a file outside the output directory is replaced through a symbolic link.",
+        Description = "Also replace files outside the output directory to which its symbolic links lead.",
     };
 
     /// <summary>
@@ -46,22 +45,15 @@ internal sealed partial class TargetDirectory(string root, bool expectsLinks)
         return files.ConvertAll(file => file.First());
     }
 
-    /// <summary>Notes a path that is about to be written, for <see cref="PrintWarning"/>.</summary>
-    public void NoteWrite(string file)
+    /// <summary>Rejects a write that would replace a file outside the directory, unless the user allows it.</summary>
+    /// <exception cref="IOException">The file must not be replaced.</exception>
+    public void CheckWrite(string file)
     {
-        if (expectsLinks || !File.Exists(file)) return;
-        var inside = ResolveRoot().TrimEnd('/') + "/";
+        if (followsLinks || !File.Exists(file)) return;
         var real = Resolve(file);
-        if (!real.StartsWith(inside, StringComparison.Ordinal)) _replacedOutside.Add(real);
-    }
-
-    /// <summary>Prints to stderr the names of the files outside the directory that the writes replace.</summary>
-    public void PrintWarning()
-    {
-        if (_replacedOutside.IsEmpty) return;
-        var names = Report.ListNames([.. _replacedOutside.Order(StringComparer.Ordinal)]);
-        Console.Error.WriteLine($"millrace: warning: this command replaces files outside '{root}' through a link: "
-            + $"{names}. If that is intended, add {FollowLinks.Name} to hide this warning.");
+        if (real.StartsWith(ResolveRoot().TrimEnd('/') + "/", StringComparison.Ordinal)) return;
+        throw new IOException(
+            $"A link leads to '{real}', which is outside '{root}'. To replace that file, add {FollowLinks.Name}.");
     }
 
     // A directory that does not exist yet is created in its resolved parent.

@@ -48,7 +48,6 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         var list = Build(arguments, sizes[0].Transform).Expand(sizes);
         if (FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
         if (arguments.Continue) list = list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] };
-        foreach (var item in list.Items) list.Target?.NoteWrite(item.Output);
         return list;
     }
 

@@ -85,5 +85,5 @@ internal static class UnitDiagnostics
         $"{path}/".StartsWith(ResolveLinks(parent).TrimEnd('/') + "/", StringComparison.Ordinal);
 
     private static string ResolveLinks(string directory) =>
-        new TargetDirectory(directory, expectsLinks: true).ResolveRoot();
+        new TargetDirectory(directory, followsLinks: true).ResolveRoot();
 }

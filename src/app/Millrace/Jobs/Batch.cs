@@ -58,7 +58,6 @@ internal sealed class Batch : IDisposable
             images = BatchDirectory.RemoveRepeats(arguments, images, transforms[0], target);
             using var batch = new Batch(arguments, transforms, target, images.Count, skipped);
             var ended = await batch.RunAsync(images, cancellationToken);
-            target.PrintWarning();
             return ended == ExitCode.Done && skipped > 0 ? ExitCode.Failed : ended;
         });
 
@@ -140,7 +139,7 @@ internal sealed class Batch : IDisposable
             var bytes = await Jobs.DownloadAsync(ended, result.Name, cancellationToken);
             var file = image.GetResultPath(result.Name, ImageFormats.FromMediaType(result.ContentType));
             var path = Path.Combine(_arguments.Output, file);
-            _target.NoteWrite(path);
+            _target.CheckWrite(path);
             await ImageFile.WriteAsync(path, bytes, cancellationToken);
             files.Add(file);
             bytesOut += bytes.Length;

@@ -25,13 +25,20 @@ internal static class CopyCommands
     private static readonly Option<bool> Overwrite =
         new("--overwrite") { Description = "Replace originals that exist at the new paths." };
 
+    private static readonly Option<DateTimeOffset?> Until = new("--until")
+    {
+        Description = "Leave alone the originals that were uploaded or got their path after this time. A printed undo "
+            + "uses this option.",
+        CustomParser = TimeText.ParseTime,
+    };
+
     public static Command CreateCopy() => Create("copy", "Copies an original or a folder on the server.", moves: false);
 
     public static Command CreateRename() =>
         Create("rename", "Gives an original or a folder another path. The old URLs stop working.", moves: true);
 
     private static Command Create(string name, string description, bool moves) => Complete(
-        new(name, description) { From, To, Overwrite, ExactNames, Concurrency }, call => RunAsync(call, moves));
+        new(name, description) { From, To, Overwrite, Until, ExactNames, Concurrency }, call => RunAsync(call, moves));
 
     private static async Task<int> RunAsync(OriginalsConnection call, bool moves)
     {
@@ -39,16 +46,22 @@ internal static class CopyCommands
         var pairs = from.EndsWith('/')
             ? await ListPairsAsync(call, ToFolder(from), ToFolder(to))
             : [await FindPairAsync(call, from, to)];
+        pairs.RemoveAll(pair => pair.From.ModifiedAt > call.Parsed.GetValue(Until));
+        if (pairs.Count == 0 && !from.EndsWith('/'))
+        {
+            Console.Error.WriteLine($"'{from}' was left alone, because it is newer than {Until.Name}.");
+            return ExitCode.Done;
+        }
         var sources = pairs.CountBy(pair => call.Names.Normalize(pair.To)).ToDictionary();
         var undo = call.Parsed.GetValue(Overwrite) ? await StartUndoAsync(call, from, to, pairs) : null;
         var result = await SyncRun.TransferAsync(
             call, pairs, pair => pair.From.Path, moves ? "renamed" : "copied", async (pair, cancel) =>
             {
                 if (sources[call.Names.Normalize(pair.To)] > 1) throw new InvalidDataException(TwinError);
-                undo?.Record(pair, isDone: false);
-                var bytes = await TransferAsync(call, pair, moves, cancel);
-                undo?.Record(pair, isDone: true);
-                return bytes;
+                undo?.Record(pair, result: null);
+                var stored = await TransferAsync(call, pair, moves, cancel);
+                undo?.Record(pair, stored);
+                return stored?.Bytes;
             });
         if (undo is not null) await undo.PrintAsync(moves);
         return result;
@@ -59,16 +72,16 @@ internal static class CopyCommands
         ? OverwriteUndo.StartAsync(call, ToFolder(from), ToFolder(to), pairs)
         : OverwriteUndo.StartAsync(call, pairs[0].From.Path, pairs[0].To, pairs);
 
-    private static async Task<long?> TransferAsync(
+    /// <returns>Null if the copy exists already.</returns>
+    private static async Task<Original?> TransferAsync(
         OriginalsConnection call, CopyPair pair, bool moves, CancellationToken cancel)
     {
         var overwrite = call.Parsed.GetValue(Overwrite);
         try
         {
-            return (moves
+            return moves
                 ? await call.Retrying.MoveAsync(pair.From.Path, pair.To, overwrite, cancel)
-                : await call.Retrying.CopyAsync(pair.From.Path, pair.To, new() { Overwrite = overwrite }, cancel))
-                    .Bytes;
+                : await call.Retrying.CopyAsync(pair.From.Path, pair.To, new() { Overwrite = overwrite }, cancel);
         }
         catch (MillraceException exception) when (exception.Code == "precondition-failed" && !overwrite)
         {

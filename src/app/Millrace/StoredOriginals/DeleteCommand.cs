@@ -14,8 +14,8 @@ internal static class DeleteCommand
 
     private static readonly Option<string?> Prefix = new("--prefix")
     {
-        Description = "Delete all originals whose path starts with this text. End a folder's name with a slash, or "
-            + "shoes also matches shoes-archive/.",
+        Description = "Delete all originals whose path starts with this text. If shoes names a folder and also "
+            + "matches shoes-archive/, it needs --yes. End a folder's name with a slash.",
     };
 
     public static Command Create() => Complete(
@@ -49,17 +49,12 @@ internal static class DeleteCommand
 
     private static async Task<int> DeletePrefixAsync(OriginalsConnection call, string given)
     {
-        var (prefix, warning) = await InspectAsync(call, given);
-        if (warning is not null)
-        {
-            PrefixWarning.Print(prefix, warning);
-            await DeletionGuard.ConfirmAsync(
-                call, $"Every original whose path starts with '{prefix}' will be deleted.");
-        }
+        var prefix = await FindSpellingAsync(call, given);
+        var paths = call.Names.ListExactAsync(prefix, call.Cancel).Select(each => each.Path);
+        await PrefixGuard.CheckAsync(call, prefix, paths);
         if (call.IsDryRun)
         {
-            await foreach (var each in call.Names.ListExactAsync(prefix, call.Cancel))
-                call.PrintIfDryRun("delete", each.Path);
+            await foreach (var path in paths) call.PrintIfDryRun("delete", path);
             return ExitCode.Done;
         }
         return await DeleteAllAsync(call, prefix);
@@ -89,31 +84,23 @@ internal static class DeleteCommand
         }
     }
 
-    // Returns the prefix as the server spells it, and a warning if it matches more than the folder of that name.
-    private static async Task<(string Prefix, string? Warning)> InspectAsync(OriginalsConnection call, string given)
-    {
-        try
-        {
-            var prefix = await FindSpellingAsync(call, given);
-            var paths = call.Names.ListExactAsync(prefix, call.Cancel).Select(each => each.Path);
-            return (prefix, await PrefixWarning.FindAsync(prefix, paths, call.Cancel));
-        }
-        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
-        {
-            return (given, given.EndsWith('/') ? null : PrefixWarning.CannotList);
-        }
-    }
-
     // Another form is used only if the given one matches nothing, so that one of two twin folders can be deleted.
     private static async Task<string> FindSpellingAsync(OriginalsConnection call, string given)
     {
         if (call.Names.GetForms(given).Count() == 1) return given;
-
-        // A part of a name is not decomposed, because it would then also match letters with further accents.
-        var name = given[(given.LastIndexOf('/') + 1)..];
-        var folders = await call.Names.GetSpellingsAsync(given[..^name.Length]);
-        return await folders.SelectMany(folder => new[] { folder + name, folder + call.Names.Normalize(name) })
-            .ToAsyncEnumerable().Where((prefix, cancel) => call.Names.ListExactAsync(prefix, cancel).AnyAsync(cancel))
-            .FirstOrDefaultAsync(call.Cancel) ?? given;
+        try
+        {
+            // A part of a name is not decomposed, because it would then also match letters with further accents.
+            var name = given[(given.LastIndexOf('/') + 1)..];
+            var folders = await call.Names.GetSpellingsAsync(given[..^name.Length]);
+            return await folders.SelectMany(folder => new[] { folder + name, folder + call.Names.Normalize(name) })
+                .ToAsyncEnumerable()
+                .Where((prefix, cancel) => call.Names.ListExactAsync(prefix, cancel).AnyAsync(cancel))
+                .FirstOrDefaultAsync(call.Cancel) ?? given;
+        }
+        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return given;
+        }
     }
 }

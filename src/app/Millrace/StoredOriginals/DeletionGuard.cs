@@ -9,7 +9,7 @@ namespace Millrace.StoredOriginals;
 internal static class DeletionGuard
 {
     public static Option<bool> Yes { get; } =
-        new("--yes") { Description = "Do not ask for confirmation on a terminal." };
+        new("--yes") { Description = "Give the confirmation that a terminal would ask for." };
 
     public static Option<int> MaxDelete { get; } = CreateMaxDelete();
 

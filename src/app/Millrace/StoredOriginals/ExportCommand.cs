@@ -1,72 +1,136 @@
+using System.Collections.Concurrent;
 using System.CommandLine;
-using Millrace.Client;
+using System.Security.Cryptography;
+using Millrace.Connections;
 using Millrace.Convert;
 using Millrace.Hosting;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
 namespace Millrace.StoredOriginals;
 
-/// <summary>The <c>millrace originals export</c> command.</summary>
-internal static class ExportCommand
+/// <summary>
+/// The <c>millrace originals export</c> command. It replaces or deletes a file only if the <see cref="ExportRecord"/>
+/// has the file unchanged, or if the server has its bytes.
+/// </summary>
+internal sealed class ExportCommand(OriginalsConnection call, ExportRecord record)
 {
     private static readonly Option<bool> Delete = new("--delete")
     {
         Description = "Afterward, permanently delete the directory's images, including PDF and SVG files, that have no "
-            + "original. Skipped if a file has failed. Links, hidden files and other extensions are never deleted.",
+            + "original. Skipped if a download has failed. Links, hidden files and other extensions are never deleted.",
     };
+
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Also replace and delete edited or added files that the server does not have.",
+    };
+
+    // An export always writes through links. Scripts pass this option to all commands that write a directory.
+    private static readonly Option<bool> FollowLinks = new(TargetDirectory.FollowLinks.Name) { Hidden = true };
+
+    private readonly Lazy<Task<HashSet<string>>> _serverHashes = new(() => ListHashesAsync(call));
+    private readonly ConcurrentBag<string> _kept = [];
 
     public static Command Create() => Complete(
         new("export", "Downloads the new and changed originals of a folder into a directory tree.")
         {
-            SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes,
-            TargetDirectory.FollowLinks, DryRun, ExactNames, Concurrency,
+            SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, FollowLinks,
+            DryRun, ExactNames, Concurrency,
         },
-        RunAsync);
+        StartAsync);
 
-    private static async Task<int> RunAsync(OriginalsConnection call)
+    private static async Task<int> StartAsync(OriginalsConnection call)
     {
-        var root = call.Parsed.GetRequiredValue(SyncRun.Local).FullName;
+        var target = new TargetDirectory(call.Parsed.GetRequiredValue(SyncRun.Local).FullName, followsLinks: true);
+        var root = target.ResolveRoot();
         var prefix = ToFolder(call.Parsed.GetValue(SyncRun.Prefix));
         var stored = await call.Names.ListAsync(prefix);
         if (stored.Count == 0) throw new UsageException($"The folder '/{prefix}' has no originals.");
-        var target = new TargetDirectory(root, call.Parsed.GetValue(TargetDirectory.FollowLinks));
         var plan = await DirectoryContent.RunScanAsync(
             () => new ExportPlan(root, stored, call.Names, target), call.Cancel);
+        var record = new ExportRecord(root, $"{call.Account}\n{prefix}");
+        try
+        {
+            return await new ExportCommand(call, record).RunAsync(root, plan);
+        }
+        finally
+        {
+            if (!call.IsDryRun) record.Save();
+        }
+    }
+
+    private async Task<int> RunAsync(string root, ExportPlan plan)
+    {
         List<string> extra = [];
         if (call.Parsed.GetValue(Delete) && Directory.Exists(root))
         {
             (extra, var total) = await DirectoryContent.RunScanAsync(plan.FindExtra, call.Cancel);
+            extra = await extra.ToAsyncEnumerable().Where(MayRemoveAsync).ToListAsync(call.Cancel);
             await DeletionGuard.CheckAsync(call, extra.Count, total, $"images in '{root}'");
         }
         var result = await SyncRun.TransferAsync(
-            call, plan.Items, item => item.Original.Path, "downloaded",
-            (item, cancel) => DownloadAsync(call, item, target, cancel));
-        target.PrintWarning();
-        return result != ExitCode.Done
-            ? result
-            : await SyncRun.DeleteAsync(call, extra, (file, cancel) => Task.Run(() => File.Delete(file), cancel));
+            call, plan.Items, item => item.Original.Path, "downloaded", DownloadAsync);
+        if (result == ExitCode.Done) result = await SyncRun.DeleteAsync(call, extra, DeleteAsync);
+        if (_kept.IsEmpty) return result;
+        foreach (var file in _kept.Order(StringComparer.Ordinal)) Console.Error.WriteLine($"Kept {file}");
+        return ServerConnection.Reject(
+            $"Kept {_kept.Count} edited or added files that the server does not have. Import or "
+            + $"move them, or add {Force.Name} to replace or delete them permanently.");
     }
 
-    private static async Task<long?> DownloadAsync(
-        OriginalsConnection call, ExportItem item, TargetDirectory target, CancellationToken cancel)
+    private async Task<long?> DownloadAsync(ExportItem item, CancellationToken cancel)
     {
         var (original, file) = (item.Original, item.File);
-        if (item.IsDuplicate || await HasContentAsync(file, original, cancel)) return null;
+        if (item.IsDuplicate) return null;
         if (item.Error is { } error) throw new InvalidDataException(error);
-        target.NoteWrite(file);
+        if (file == record.FilePath) throw new InvalidDataException("The export needs this name. Rename the original.");
+        if (await HashAsync(file, cancel) == original.Sha256)
+        {
+            record.Add(file, original.Sha256);
+            return null;
+        }
+        if (!await MayRemoveAsync(file, cancel)) return null;
         if (call.PrintIfDryRun("download", original.Path)) return original.Bytes;
         var bytes = await call.Retrying.DownloadAsync(original.Path, cancel);
         if (SyncRun.Hash(bytes) != original.Sha256)
             throw new InvalidDataException("The original changed during the export. Run the export again.");
-        await ImageFile.WriteAsync(file, bytes, cancel);
+
+        // The file can have been edited during the download.
+        if (!await MayRemoveAsync(file, cancel)) return null;
+        await ImageFile.ReplaceAsync(file, bytes, cancel);
+        record.Add(file, original.Sha256);
         return bytes.Length;
     }
 
-    private static async Task<bool> HasContentAsync(string file, Original original, CancellationToken cancel)
+    // The file can have been edited during the downloads.
+    private async Task DeleteAsync(string file, CancellationToken cancel)
     {
-        if (FileIdentity.FromPath(file) is not { Kind: FileKind.Regular }) return false;
+        if (await MayRemoveAsync(file, cancel)) File.Delete(file);
+    }
+
+    /// <summary>Returns whether a file's content may go, and otherwise notes the file as kept.</summary>
+    private async ValueTask<bool> MayRemoveAsync(string file, CancellationToken cancel)
+    {
+        if (call.Parsed.GetValue(Force)) return true;
+        if (await HashAsync(file, cancel) is not { } hash) return true;
+        if (record.Has(file, hash) || (await _serverHashes.Value).Contains(hash)) return true;
+        _kept.Add(file);
+        return false;
+    }
+
+    // The trash comes last, so that an original that is deleted meanwhile is found.
+    private static async Task<HashSet<string>> ListHashesAsync(OriginalsConnection call)
+    {
+        var trashed = call.Retrying.Trash.ListAsync(null, call.Cancel).Select(entry => entry.Original);
+        return await call.Retrying.ListAsync("", call.Cancel).Concat(trashed).Select(original => original.Sha256)
+            .ToHashSetAsync(cancellationToken: call.Cancel);
+    }
+
+    /// <summary>Returns null if the path has no content.</summary>
+    private static async Task<string?> HashAsync(string file, CancellationToken cancel)
+    {
+        if (FileIdentity.FromPath(file) is not { Kind: FileKind.Regular }) return null;
         await using var stream = File.OpenRead(file);
-        return stream.Length == original.Bytes
-            && SyncRun.Hash(await ImageFile.ReadAsync(file, Array.MaxLength, cancel)) == original.Sha256;
+        return stream.Length == 0 ? null : System.Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, cancel));
     }
 }

@@ -17,12 +17,12 @@ internal sealed class ImportCommand(
     private static readonly Option<bool> Delete = new("--delete")
     {
         Description = "Afterward, delete the folder's originals that have no file. Skipped if an upload has failed. "
-            + "The originals of a directory that may be an unmounted disk are kept.",
+            + "The originals of a directory without images are kept, because it may be an unmounted disk.",
     };
 
     private static readonly Option<bool> Force = new("--force")
     {
-        Description = "Apply --delete also to dangling links and to directories that may be unmounted disks.",
+        Description = "Apply --delete also to dangling links and to directories without images.",
     };
 
     private static readonly Option<bool> Repair = new("--repair")

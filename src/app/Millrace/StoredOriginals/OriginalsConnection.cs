@@ -69,6 +69,9 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
 
     public StoredNames Names { get; } = new(Originals, Parsed.GetValue(ExactNames), Cancel);
 
+    /// <summary>The options that select the tenant.</summary>
+    public string Account => $"{Parsed.GetValue(KeyFile)?.FullName}\n{Parsed.GetValue(Tenant)}";
+
     public bool IsDryRun => Parsed.GetValue(DryRun);
 
     /// <summary>Adds the connection's options and an action, which returns an exit code, to a command.</summary>

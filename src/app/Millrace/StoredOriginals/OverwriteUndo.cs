@@ -14,8 +14,8 @@ internal sealed record CopyPair(Original From, string To);
 internal sealed class OverwriteUndo(
     OriginalsConnection call, string from, string to, Dictionary<string, string> before, DeletionUndo deletion)
 {
-    // The pairs that the command has tried, and whether it has succeeded.
-    private readonly ConcurrentDictionary<CopyPair, bool> _tried = new();
+    // The pairs that the command has tried, with the new original if it has succeeded.
+    private readonly ConcurrentDictionary<CopyPair, Original?> _tried = new();
 
     /// <summary>Notes what the target contains. Call this before the first change.</summary>
     /// <param name="from">The source's path, or its folder.</param>
@@ -31,15 +31,16 @@ internal sealed class OverwriteUndo(
         return new(call, from, to, before, await DeletionUndo.StartAsync(call, prefix));
     }
 
-    public void Record(CopyPair pair, bool isDone) => _tried[pair] = isDone;
+    public void Record(CopyPair pair, Original? result) => _tried[pair] = result;
 
     public async Task PrintAsync(bool moves)
     {
         var replacing = _tried.Where(each => Replaces(each.Key)).ToList();
         if (replacing.Count == 0) return;
         if (moves) deletion.Preparation = ListReturns();
+        var replaced = replacing.Count(each => each.Value is not null);
         await deletion.PrintAsync(
-            replacing.Count(each => each.Value), isComplete: replacing.TrueForAll(each => each.Value),
+            replaced, isComplete: replaced == replacing.Count,
             replacing.Select(each => each.Key.To).ToHashSet().Contains);
     }
 
@@ -48,14 +49,16 @@ internal sealed class OverwriteUndo(
     // A file that the target already had is not in the trash, so it must stay.
     private List<string> ListReturns()
     {
-        var moved = _tried.Where(each => each.Value).Select(each => each.Key)
+        var moved = _tried.Where(each => each.Value is not null).Select(each => each.Key)
             .OrderBy(pair => pair.To, StringComparer.Ordinal).ToList();
-        if (IsWholeFolder(moved)) return [Format("rename", to, from)];
-        return moved.ConvertAll(pair =>
-            Format(before.ContainsKey(pair.To) && !Replaces(pair) ? "copy" : "rename", pair.To, pair.From.Path));
+        if (moved.Count == 0) return [];
+        var until = moved.Max(pair => _tried[pair]!.ModifiedAt);
+        if (IsWholeFolder(moved)) return [Format("rename", to, from, until)];
+        return moved.ConvertAll(pair => Format(
+            before.ContainsKey(pair.To) && !Replaces(pair) ? "copy" : "rename", pair.To, pair.From.Path, until));
     }
 
-    // Renaming the folder back is exact only if it contains nothing but the renamed files.
+    // Renaming the folder back is exact only if it contained nothing but the renamed files.
     private bool IsWholeFolder(List<CopyPair> moved)
     {
         var isNested = from.StartsWith(to, StringComparison.Ordinal) || to.StartsWith(from, StringComparison.Ordinal);
@@ -64,7 +67,8 @@ internal sealed class OverwriteUndo(
                 && pair.To == to + pair.From.Path[from.Length..]);
     }
 
-    private string Format(string verb, string source, string target) =>
-        $"{PrintedCommand.Format(call, verb)} {OriginalsConnection.ExactNames.Name} -- "
-        + $"{PrintedCommand.Quote(source)} {PrintedCommand.Quote(target)}";
+    // A rename renews an original's time, so everything that has arrived since is newer.
+    private string Format(string verb, string source, string target, DateTimeOffset until) =>
+        $"{PrintedCommand.Format(call, verb, ("--until", TimeText.Format(until)))} "
+        + $"{OriginalsConnection.ExactNames.Name} -- {PrintedCommand.Quote(source)} {PrintedCommand.Quote(target)}";
 }

@@ -12,16 +12,13 @@ internal sealed class ScanGaps
     private readonly ILookup<string, string> _directories;
     private readonly ILookup<string, string> _unread;
     private readonly HashSet<string> _withImages;
-    private readonly HashSet<string> _withOtherFiles;
 
     /// <param name="getKey">Returns the normalized name of a local path, relative to the root of the scan.</param>
     public ScanGaps(DirectoryContent content, Func<string, string> getKey)
     {
-        List<string> unread = [.. content.Unreachable, .. content.Own];
         _directories = content.Directories.ToLookup(getKey);
-        _unread = unread.ToLookup(getKey);
+        _unread = content.Unreachable.Concat(content.Own).ToLookup(getKey);
         _withImages = GetAncestors(content.Images);
-        _withOtherFiles = GetAncestors([.. content.Others, .. content.Ignored, .. unread]);
     }
 
     /// <summary>Returns the originals that must be kept, by the local path that may hide their files.</summary>
@@ -31,10 +28,9 @@ internal sealed class ScanGaps
         var spared = new Dictionary<string, List<Original>>();
         foreach (var group in missing.GroupBy(each => FindNearestEntry(each.Key), each => each.Original))
         {
-            List<Original> originals = [.. group];
-            var gap = _unread[group.Key].FirstOrDefault() ?? _directories[group.Key].FirstOrDefault(
-                directory => !_withImages.Contains(directory) && !WasEmptied(directory, originals));
-            if (gap is not null) spared[gap] = originals;
+            var gap = _unread[group.Key].FirstOrDefault()
+                ?? _directories[group.Key].FirstOrDefault(directory => !_withImages.Contains(directory));
+            if (gap is not null) spared[gap] = [.. group];
         }
         return spared;
     }
@@ -50,11 +46,6 @@ internal sealed class ScanGaps
         while (key.Length > 0 && !_unread.Contains(key) && !_directories.Contains(key));
         return key;
     }
-
-    // Changes on a mounted disk do not modify its mount point, and a mount point that was created again is too new.
-    private bool WasEmptied(string directory, List<Original> originals) =>
-        !_withOtherFiles.Contains(directory) && FileIdentity.GetTimes(directory) is { } times
-        && originals.TrueForAll(each => times.Created < each.ModifiedAt && each.ModifiedAt < times.Modified);
 
     private static HashSet<string> GetAncestors(IReadOnlyList<string> paths)
     {

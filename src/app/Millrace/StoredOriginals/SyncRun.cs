@@ -6,8 +6,7 @@ using Millrace.Hosting;
 namespace Millrace.StoredOriginals;
 
 /// <summary>
-/// The steps that <c>import</c> and <c>export</c> share. Both compare hashes and keep no state, so running one again
-/// resumes it.
+/// The steps that <c>import</c> and <c>export</c> share. Both compare hashes, so running one again resumes it.
 /// </summary>
 internal static class SyncRun
 {

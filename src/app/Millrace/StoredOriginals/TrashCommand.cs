@@ -59,7 +59,11 @@ internal static class TrashCommand
         if (call.Parsed.GetValue(Prefix)?.Trim('/') is "")
             throw new UsageException("--prefix names no folder. To empty the whole trash, omit it.");
         var filter = GetFilter(call.Parsed);
-        if (await FindWarningAsync(call, filter) is { } warning) PrefixWarning.Print(filter.Prefix, warning);
+
+        // The trash compares composed paths.
+        var paths = call.Originals.Trash.ListAsync(filter, call.Cancel)
+            .Select(entry => OriginalPath.Normalize(entry.Original.Path));
+        await PrefixGuard.CheckAsync(call, OriginalPath.Normalize(filter.Prefix), paths);
         if (call.IsDryRun)
         {
             await foreach (var entry in call.Originals.Trash.ListAsync(filter, call.Cancel))
@@ -70,22 +74,6 @@ internal static class TrashCommand
         var deleted = await call.Retrying.Trash.EmptyAsync(filter, call.Cancel);
         Console.Out.WriteLine($"Permanently deleted {deleted} entries of the trash.");
         return ExitCode.Done;
-    }
-
-    private static async Task<string?> FindWarningAsync(OriginalsConnection call, TrashFilter filter)
-    {
-        if (filter.Prefix == "") return null;
-        try
-        {
-            // The trash compares composed paths.
-            var paths = call.Originals.Trash.ListAsync(filter, call.Cancel)
-                .Select(entry => OriginalPath.Normalize(entry.Original.Path));
-            return await PrefixWarning.FindAsync(OriginalPath.Normalize(filter.Prefix), paths, call.Cancel);
-        }
-        catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
-        {
-            return PrefixWarning.CannotList;
-        }
     }
 
     private static async Task<int> KeepAsync(OriginalsConnection call)

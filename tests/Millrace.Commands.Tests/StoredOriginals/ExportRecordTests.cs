@@ -1,0 +1,112 @@
+namespace Millrace.Commands.Tests.StoredOriginals;
+
+/// <summary>Verifies that an export replaces and deletes only its own files, and those that the server has.</summary>
+[Collection(nameof(ShopServer))]
+public sealed class ExportRecordTests(ShopServer server) : IDisposable
+{
+    private readonly Shop _shop = server.CreateShop();
+
+    private string Out => _shop.Disk["out"];
+
+    public void Dispose() => _shop.Dispose();
+
+    [Fact]
+    public async Task EditedFile_IsKeptUntilForced_AndTheRestIsMirrored()
+    {
+        _shop.Write("out/edited.jpg", "out/gone.jpg");
+        await _shop.RunAsync(0, "import", Out);
+        await _shop.Originals.DeleteAsync("gone.jpg", Cancel);
+        await _shop.StoreAsync("new.jpg");
+        _shop.Disk.Write("out/edited.jpg", Shop.Image("edit"));
+
+        Assert.Contains("edited.jpg", await _shop.RunAsync(1, "export", Out, "--delete"));
+
+        Assert.Equal(["out/.millrace-export", "out/edited.jpg", "out/new.jpg"], _shop.Disk.Files);
+        Assert.Equal(Shop.Image("edit"), Read("out/edited.jpg"));
+        await _shop.RunAsync(0, "export", Out, "--force");
+        Assert.Equal(Shop.Image("out/edited.jpg"), Read("out/edited.jpg"));
+    }
+
+    [Fact]
+    public async Task Delete_InTheWrongDirectory_KeepsItsImagesUntilForced()
+    {
+        await _shop.StoreAsync("a.jpg");
+        _shop.Write("out/holiday.jpg", "out/2026/wedding.jpg");
+
+        await _shop.RunAsync(1, "export", Out, "--delete", "--dry-run");
+        Assert.Equal(["out/2026/wedding.jpg", "out/holiday.jpg"], _shop.Disk.Files);
+        var output = await _shop.RunAsync(1, "export", Out, "--delete", "--yes");
+
+        Assert.All(["holiday.jpg", "wedding.jpg"], name => Assert.Contains(name, output));
+        Assert.Equal(["out/2026/wedding.jpg", "out/a.jpg", "out/holiday.jpg"], _shop.Images);
+        await _shop.RunAsync(0, "export", Out, "--delete", "--force");
+        Assert.Equal(["out/a.jpg"], _shop.Images);
+    }
+
+    [Fact]
+    public async Task Delete_InTheMirrorOfAnotherTenant_KeepsItsImages()
+    {
+        using var other = server.CreateShop();
+        await other.StoreAsync("theirs.jpg");
+        await other.RunAsync(0, "export", Out);
+        await _shop.StoreAsync("a.jpg");
+
+        await _shop.RunAsync(1, "export", Out, "--delete");
+
+        Assert.Equal(["out/a.jpg", "out/theirs.jpg"], _shop.Images);
+    }
+
+    [Fact]
+    public async Task Mirror_WithoutATrash_FollowsTheServer_ExceptForEditedFiles()
+    {
+        await _shop.Originals.Trash.SetKeepAsync(TimeSpan.Zero, Cancel);
+        await _shop.StoreAsync("edited.jpg", "equal.jpg", "gone.jpg", "written.jpg");
+        _shop.Disk.Write("out/equal.jpg", Shop.Image("equal.jpg"));
+        await _shop.RunAsync(0, "export", Out, "--delete");
+        foreach (var path in (string[])["equal.jpg", "written.jpg"]) await _shop.StoreAsync(path, Shop.Image("new"));
+        foreach (var path in (string[])["edited.jpg", "gone.jpg"]) await _shop.Originals.DeleteAsync(path, Cancel);
+        _shop.Write("out/edited.jpg");
+
+        await _shop.RunAsync(1, "export", Out, "--delete");
+
+        Assert.Equal(["out/edited.jpg", "out/equal.jpg", "out/written.jpg"], _shop.Images);
+        Assert.All(["out/equal.jpg", "out/written.jpg"], file => Assert.Equal(Shop.Image("new"), Read(file)));
+    }
+
+    [Fact]
+    public async Task Mirror_WithoutARecord_FollowsTheServer()
+    {
+        string[] names = ["changed.jpg", "gone.jpg", "moved.jpg"];
+        foreach (var name in names) await _shop.StoreAsync("shop/" + name, Shop.Image("out/" + name));
+        _shop.Write([.. names.Select(name => "out/" + name)]);
+        await _shop.StoreAsync("shop/changed.jpg");
+        await _shop.Originals.DeleteAsync("shop/gone.jpg", Cancel);
+        await _shop.Originals.MoveAsync("shop/moved.jpg", "archive/moved.jpg", cancellationToken: Cancel);
+
+        await _shop.RunAsync(0, "export", Out, "--prefix", "shop", "--delete");
+
+        Assert.Equal(["out/.millrace-export", "out/changed.jpg"], _shop.Disk.Files);
+        Assert.Equal(Shop.Image("shop/changed.jpg"), Read("out/changed.jpg"));
+    }
+
+    [Fact]
+    public async Task Original_WithTheNameOfTheRecord_Fails()
+    {
+        await _shop.StoreAsync(".millrace-export", "a.jpg");
+
+        for (var run = 0; run < 2; run++) Assert.Contains("1 failed", await _shop.RunAsync(1, "export", Out));
+    }
+
+    [Fact]
+    public async Task Download_DoesNotReplaceADocument()
+    {
+        await _shop.StoreAsync("a.jpg");
+        var document = _shop.Disk.Write("report.doc", "Dear reader"u8.ToArray());
+
+        await _shop.RunAsync(2, "download", "a.jpg", document);
+
+        Assert.Equal("Dear reader", File.ReadAllText(document));
+    }
+
+    private byte[] Read(string file) => File.ReadAllBytes(_shop.Disk[file]);
+}
