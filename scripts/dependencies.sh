@@ -76,8 +76,8 @@ want_site() {
   want mkdocs mkdocs; want /usr/share/mkdocs/themes/material/base.html mkdocs-material
   want /usr/lib/python3/dist-packages/pymdownx python3-pymdownx
 }
-# The backup tests use a FUSE disk and the manual's recipe for restic.
-want_backup_tools() { want bindfs bindfs; want restic restic; }
+# The backup tests use a FUSE disk and the manual's recipes for restic and rclone.
+want_backup_tools() { want bindfs bindfs; want restic restic; want rclone rclone; }
 # This FAT driver needs no root, and provides a disk that ignores case.
 want_fat() { want fusefat fusefat; want /usr/sbin/mkfs.vfat dosfstools; }
 want_valgrind() { want valgrind valgrind; }
@@ -137,7 +137,7 @@ engines() {
   want_python; want_sandbox; want_native; want_valgrind; want_encoders; want_engines; want_postgres; want_swift; want_browser
   want_proxies; want_thumbor; want_clock; want_renderers; want_imagemagick; want curl curl; want openssl openssl; want pgrep procps
   want exiftool libimage-exiftool-perl; want exiv2 exiv2; want ffmpeg ffmpeg; want jq jq; want_linters
-  want_backup_tools; want_fat
+  want_backup_tools; want_fat; want ip iproute2
   install_missing; install_hevc; fetch_swift; install_minio
 }
 

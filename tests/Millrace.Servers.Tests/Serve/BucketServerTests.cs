@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Millrace.Engines;
 using Millrace.Engines.Minio;
 using Millrace.Testing;
 using static Millrace.Servers.Tests.Serve.DataDirectories;
@@ -16,6 +17,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     private const string Originals = "Storage__Originals__S3";
 
     private readonly DataDirectories _all = new();
+    private readonly int _prefix = bucket.TakeNumber();
 
     public void Dispose() => _all.Dispose();
 
@@ -30,7 +32,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
             (await client.DeleteAsync("/v1/originals/trashed", Cancel)).EnsureSuccessStatusCode().Dispose();
         });
         UseBucket(section);
-        await _all.UploadAsync("data", "new");
+        await _all.ServeAsync("data", client => PutAsync(client, "new"), "--accept-store");
         await _all.RunAsync(0, "backup", "data");
         await _all.RunInAsync(0, "data", "originals", "migrate");
         var before = await _all.RunScriptAsync("find backup -type f -exec sha256sum {} +");
@@ -69,7 +71,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     {
         await _all.UploadAsync("data", "a");
         UseBucket(section);
-        await _all.UploadAsync("data", "b");
+        await _all.ServeAsync("data", client => PutAsync(client, "b"), "--accept-store");
 
         _all.Environment = [.. _all.Environment, ($"{section}__Bucket", "")];
         Assert.Contains("--accept-store", await _all.AssertNoStartAsync("data"));
@@ -78,6 +80,76 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         Assert.Contains("--accept-store", await _all.RunInAsync(1, "data", "doctor"));
 
         await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"), "--accept-store");
+        await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"));
+    }
+
+    [Theory]
+    [InlineData(Store)]
+    [InlineData(Originals)]
+    public async Task Serve_WithANewBucket_StartsOnlyAfterTheMigration(string section)
+    {
+        await _all.UploadAsync("data", "a");
+        UseBucket(section);
+        var reachable = _all.Environment;
+
+        Assert.Contains("originals migrate", await _all.AssertNoStartAsync("data"));
+        await _all.RunInAsync(1, "data", "doctor");
+        _all.Environment = [.. reachable, ($"{section}__Endpoint", $"http://127.0.0.1:{FreePort.Take()}")];
+        Assert.Contains("originals migrate", await _all.AssertNoStartAsync("data"));
+
+        _all.Environment = reachable;
+        await _all.RunInAsync(0, "data", "originals", "migrate");
+        await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"));
+    }
+
+    [Fact]
+    public async Task Serve_ThatWasToldToLeaveOriginalsBehind_StartsAgain()
+    {
+        await _all.UploadAsync("data", "a");
+        UseBucket(Originals);
+        await _all.AssertNoStartAsync("data");
+
+        await _all.ServeAsync("data", client => PutAsync(client, "b"), "--accept-store");
+
+        await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "b"));
+    }
+
+    [Theory]
+    [InlineData(Store)]
+    [InlineData(Originals)]
+    public async Task Serve_WithAnEmptiedBucket_IsNotReady_AndStartsOnlyWhenTold(string section)
+    {
+        UseBucket(section);
+        await _all.ServeAsync("data", async client =>
+        {
+            await PutAsync(client, "a");
+            await Wait.UntilAsync(() => IsReadyAsync(client), "the server is ready");
+            await RunRcloneAsync("rclone delete store:millrace");
+            await Wait.UntilAsync(async () => !await IsReadyAsync(client), "the server notices");
+        });
+
+        Assert.Contains("--accept-store", await _all.AssertNoStartAsync("data"));
+        Assert.Contains("--accept-store", await _all.RunInAsync(1, "data", "doctor"));
+
+        await _all.ServeAsync("data", client => PutAsync(client, "b"), "--accept-store");
+        await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "b"));
+    }
+
+    [Fact]
+    public async Task RcloneRecipe_DoesNotMirrorAnEmptiedBucket_AndItsCopyRestoresTheServer()
+    {
+        var blocks = Documents.Blocks("operate/backup.md", "shell")
+            .Where(block => block.Contains("rclone", StringComparison.Ordinal)).ToList();
+        var sync = blocks.Single(block => block.Contains("rclone sync", StringComparison.Ordinal));
+        UseBucket(Originals);
+        await _all.UploadAsync("data", "a");
+        await RunRcloneAsync($"{blocks[0]}\n{sync}\nrclone delete store:millrace");
+        await _all.UploadAsync("another", "b");
+
+        await RunRcloneAsync($"! (\n{sync}\n)");
+
+        Assert.Single(_all.Find("originals-backup", "a"));
+        await RunRcloneAsync($"rclone delete store:millrace\n{blocks[^1]}");
         await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"));
     }
 
@@ -136,6 +208,12 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         await _all.RunInAsync(1, "data", "tenants", "create", "--name", "Invalid", "--id", "../a");
     }
 
+    private static async Task<bool> IsReadyAsync(HttpClient client)
+    {
+        using var response = await client.GetAsync("/health/ready", Cancel);
+        return response.IsSuccessStatusCode;
+    }
+
     private static async Task<bool> IsAcceptedAsync(HttpClient client)
     {
         using var response = await client.GetAsync("/v1/originals", Cancel);
@@ -158,12 +236,22 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     private MillraceProcess StartWithKeys(string data) => MillraceProcess.Start(
         MillraceProcess.ServeArguments(_all[data], "--kernels", "1"), _all.Environment);
 
+    // The manual's name of the bucket stands for this test's prefix.
+    private Task<string> RunRcloneAsync(string script) => _all.RunScriptAsync($"""
+        export RCLONE_CONFIG=/dev/null RCLONE_CONFIG_STORE_TYPE=s3 RCLONE_CONFIG_STORE_PROVIDER=Other
+        export RCLONE_CONFIG_STORE_ENDPOINT={bucket.Minio.Endpoint}
+        export RCLONE_CONFIG_STORE_ACCESS_KEY_ID={MinioServer.AccessKey}
+        export RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY={MinioServer.SecretKey}
+        unset AWS_CA_BUNDLE
+        {script.Replace("store:millrace", $"store:{BucketName}/{_prefix}", StringComparison.Ordinal)}
+        """);
+
     private void UseBucket(string section)
     {
         _all.Environment =
         [
             ($"{section}__Endpoint", bucket.Minio.Endpoint.AbsoluteUri), ($"{section}__Bucket", BucketName),
-            ($"{section}__Prefix", $"{bucket.TakeNumber()}/"), ("AWS_EC2_METADATA_DISABLED", "true"),
+            ($"{section}__Prefix", $"{_prefix}/"), ("AWS_EC2_METADATA_DISABLED", "true"),
             ("AWS_ACCESS_KEY_ID", MinioServer.AccessKey), ("AWS_SECRET_ACCESS_KEY", MinioServer.SecretKey),
         ];
         if (section == Originals) _all.Environment = [.. _all.Environment, ("Storage__Originals__Region", "local")];

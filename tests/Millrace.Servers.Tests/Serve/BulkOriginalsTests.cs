@@ -75,42 +75,47 @@ public sealed class BulkOriginalsTests : IDisposable
             _photos.Write($"{i % 7}/é {i % 3}/{i}.jpg", [.. Photo, .. BitConverter.GetBytes(i)]);
         await using var service = await ServiceProcess.LaunchAsync(["--kernels", "1"]);
 
-        await KillAsync(["originals", "import", _photos.Path, "--server", $"{service.Address}"], stored: 300);
+        await KillAsync(
+            ["originals", "import", _photos.Path, "--server", $"{service.Address}"],
+            async () => await CountAsync(service) >= 300);
         Assert.Matches(@"\d{3,} uploaded .*, \d{3,} unchanged", await RunAsync(service, "import", _photos.Path));
 
         using var folder = new TemporaryDirectory();
         await using var swift = await SwiftCluster.StartAsync(folder.Path, 1, Cancel);
-        var environment = await AddBucketAsync(service, swift.Endpoint);
-        await service.KillAndRestartAsync(environment);
-        await Wait.UntilAsync(() => service.Process.Errors.Contains($"{count} originals are not"), "the server warns");
+        using var s3 = new AmazonS3Client(
+            new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
+            new AmazonS3Config { ServiceURL = swift.Endpoint.AbsoluteUri, ForcePathStyle = true });
+        var environment = await AddBucketAsync(service, s3, swift.Endpoint);
+        await service.Process.DisposeAsync();
         var doctor = await MillraceProcess.RunAsync(["doctor", "--data", service.Data.Path], null, environment);
         Assert.Contains("millrace originals migrate", Encoding.UTF8.GetString(doctor.Output));
 
         string[] migrate = ["originals", "migrate", "--data", service.Data.Path];
-        await KillAsync(migrate, stored: 200, environment);
+        await KillAsync(migrate, async () => await CountObjectsAsync() >= 400, environment);
         await using var resumed = MillraceProcess.Start(migrate, environment);
         Assert.True(await resumed.WaitForExitAsync(TimeSpan.FromMinutes(10)) == 0, resumed.Errors);
+        await service.KillAndRestartAsync(environment);
         await RunAsync(service, "export", _exported.Path);
 
         Assert.Equal(Hash(_photos), Hash(_exported));
         doctor = await MillraceProcess.RunAsync(["doctor", "--data", service.Data.Path], null, environment);
         Assert.DoesNotContain("millrace originals migrate", Encoding.UTF8.GetString(doctor.Output));
 
-        async Task KillAsync(string[] arguments, int stored, params (string, string)[] variables)
+        async Task<int?> CountObjectsAsync() =>
+            (await s3.ListObjectsV2Async(new() { BucketName = "originals" }, Cancel)).KeyCount;
+
+        static async Task KillAsync(string[] arguments, Func<Task<bool>> hasProgress, params (string, string)[] variables)
         {
             await using var process = MillraceProcess.Start(arguments, variables);
             await Wait.UntilAsync(
-                async () => process.HasExited || await CountAsync(service) >= stored, "originals arrive");
+                async () => process.HasExited || await hasProgress(), "originals arrive");
             Assert.False(process.HasExited, process.Errors);
             process.Kill();
         }
     }
 
-    private static async Task<(string, string)[]> AddBucketAsync(Service service, Uri endpoint)
+    private static async Task<(string, string)[]> AddBucketAsync(Service service, AmazonS3Client s3, Uri endpoint)
     {
-        using var s3 = new AmazonS3Client(
-            new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
-            new AmazonS3Config { ServiceURL = endpoint.AbsoluteUri, ForcePathStyle = true });
         await s3.PutBucketAsync("originals", Cancel);
         var bucket = new { Bucket = "originals", Endpoint = endpoint, AllowRacingCreates = true };
         service.Data.Write("millrace.json", System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(
@@ -133,6 +138,6 @@ public sealed class BulkOriginalsTests : IDisposable
         (int)(await service.Client.GetFromJsonAsync<JsonNode>("/v1/originals?limit=1", Cancel))!["storedCount"]!;
 
     private static IEnumerable<string> Hash(TemporaryDirectory folder) =>
-        folder.Files.Select(
+        folder.Files.Where(file => file != ".millrace-export").Select(
             file => $"{file} {System.Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(folder[file])))}");
 }

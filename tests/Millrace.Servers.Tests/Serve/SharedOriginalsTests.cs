@@ -92,10 +92,10 @@ public sealed class SharedOriginalsTests
             .. GetEnvironment(swift.Endpoint), ("Storage__S3__Bucket", Bucket),
             ("Storage__S3__Endpoint", swift.Endpoint.AbsoluteUri), ("Storage__S3__AllowRacingCreates", "true"),
         ];
+        var run = await MillraceProcess.RunAsync(["originals", "migrate", "--data", all["data"]], null, environment);
         await using var server = MillraceProcess.Start(
             MillraceProcess.ServeArguments(all["data"], "--open", "--kernels", "1"), environment);
         using var client = await server.ConnectAsync();
-        var run = await MillraceProcess.RunAsync(["originals", "migrate", "--data", all["data"]], null, environment);
 
         Assert.True(run.ExitCode == 0, run.Errors);
         await DataDirectories.AssertOriginalsAsync(client, "a");

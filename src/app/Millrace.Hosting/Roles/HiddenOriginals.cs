@@ -21,7 +21,7 @@ internal sealed class HiddenOriginals : IDisposable
     private readonly FileObjectStore? _files;
     private readonly ITenantDirectory? _tenants;
     private readonly OriginalLibraries _libraries;
-    private IReadOnlyList<OriginalLibrary>? _sources;
+    private readonly bool _isOwnStoreLocal;
 
     /// <param name="services">The services of a process that has an object store.</param>
     /// <exception cref="IOException">The file store cannot be opened.</exception>
@@ -33,7 +33,8 @@ internal sealed class HiddenOriginals : IDisposable
         _tenants = services.GetService<ITenantDirectory>();
         var files = services.GetRequiredService<IConfiguration>().GetSection(FileObjectStoreOptions.Section)
             .Read<FileObjectStoreOptions>();
-        if (services.GetService<S3ObjectStore>() is not null && files is not null && FileObjectStore.Exists(files))
+        _isOwnStoreLocal = services.GetService<S3ObjectStore>() is null;
+        if (!_isOwnStoreLocal && files is not null && FileObjectStore.Exists(files))
             _files = new(Options.Create(files), time, () => new Guid(RandomNumberGenerator.GetBytes(IdBytes)));
     }
 
@@ -43,13 +44,13 @@ internal sealed class HiddenOriginals : IDisposable
     /// <summary>Returns whether a bucket has replaced another store. Two names of one bucket are one store.</summary>
     /// <exception cref="ObjectStoreException">A store failed.</exception>
     public async Task<bool> HasSourcesAsync(CancellationToken cancellationToken) =>
-        (await FindSourcesAsync(cancellationToken)).Count > 0;
+        await ListSourcesAsync(cancellationToken).AnyAsync(cancellationToken);
 
     /// <summary>Lists each tenant that has stored originals in a library that it no longer uses.</summary>
     public async IAsyncEnumerable<(OriginalLibrary Library, string Tenant)> ListAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var library in await FindSourcesAsync(cancellationToken))
+        await foreach (var library in ListSourcesAsync(cancellationToken))
         {
             await foreach (var tenant in library.Sweep.ListTenantsAsync(cancellationToken))
             {
@@ -59,13 +60,19 @@ internal sealed class HiddenOriginals : IDisposable
         }
     }
 
+    /// <summary>Lists the numbers of hidden originals, tenant by tenant.</summary>
+    /// <exception cref="ObjectStoreException">A store cannot be read.</exception>
+    public async IAsyncEnumerable<long> CountAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var (library, tenant) in ListAsync(cancellationToken).Take(TenantsExaminedMax))
+            yield return (await new StoredBytesReader(library.Store).ReadAsync(tenant, cancellationToken)).Count;
+    }
+
     /// <summary>Returns a warning that says what to do, or null if no original is hidden.</summary>
     /// <exception cref="ObjectStoreException">A store cannot be read.</exception>
     public async Task<string?> DescribeAsync(CancellationToken cancellationToken)
     {
-        var count = 0L;
-        await foreach (var (library, tenant) in ListAsync(cancellationToken).Take(TenantsExaminedMax))
-            count += (await new StoredBytesReader(library.Store).ReadAsync(tenant, cancellationToken)).Count;
+        var count = await CountAsync(cancellationToken).SumAsync(cancellationToken);
         return count == 0
             ? null
             : $"At least {count} originals are not served, because they were stored before the bucket was configured. "
@@ -74,11 +81,13 @@ internal sealed class HiddenOriginals : IDisposable
 
     public void Dispose() => _files?.Dispose();
 
-    private async Task<IReadOnlyList<OriginalLibrary>> FindSourcesAsync(CancellationToken cancellationToken)
+    // The local store comes first, because it can be read while the bucket is down.
+    private async IAsyncEnumerable<OriginalLibrary> ListSourcesAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        if (_sources is not null) return _sources;
-        var replaced = (await _libraries.FindDistinctAsync(cancellationToken)).SkipLast(1);
-        return _sources = _files is null ? [.. replaced] : [new(_files, TimeProvider.System), .. replaced];
+        if (_files is not null) yield return new(_files, TimeProvider.System);
+        var libraries = _isOwnStoreLocal ? _libraries.All : await _libraries.FindDistinctAsync(cancellationToken);
+        foreach (var replaced in libraries.SkipLast(1)) yield return replaced;
     }
 }
 

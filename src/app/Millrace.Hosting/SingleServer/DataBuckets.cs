@@ -3,9 +3,12 @@ using Millrace.Primitives.Files;
 
 namespace Millrace.Hosting.SingleServer;
 
+/// <summary>A configured bucket, as <c>BUCKET/PREFIX</c>, and the name of the file that records it.</summary>
+internal sealed record BucketRecord(string FileName, string Bucket);
+
 /// <summary>
-/// Records the buckets of a data directory's server, each as <c>BUCKET/PREFIX</c>. A bucket can be down at startup, so
-/// it is identified by its name instead of its ID.
+/// Records the buckets of a data directory's server. The first line of a record is the bucket's name, which can be
+/// compared while the bucket is down. The second line is its ID, once it has answered.
 /// </summary>
 internal static class DataBuckets
 {
@@ -17,6 +20,8 @@ internal static class DataBuckets
 
     private const string StoreSection = "Storage:S3";
     private const string OriginalsSection = "Storage:Originals:S3";
+
+    private static readonly Lock Writing = new();
 
     /// <summary>Returns the bucket that has replaced the local store, or null.</summary>
     public static string? FindStore(string data) => AtomicFile.Read(Path.Combine(data, StoreName));
@@ -37,16 +42,40 @@ internal static class DataBuckets
     /// <summary>Records the buckets. Call this once they are in use, so that a mistyped name is not recorded.</summary>
     public static void Record(string data, IConfiguration settings)
     {
-        var store = GetStore(settings);
-        var originals = GetBucket(settings, OriginalsSection);
-        Write(Path.Combine(data, StoreName), store);
-        Write(Path.Combine(data, OriginalsName), originals == store ? null : originals);
+        var records = List(settings);
+        foreach (var name in (string[])[StoreName, OriginalsName])
+        {
+            var record = records.Find(each => each.FileName == name);
+            lock (Writing)
+            {
+                if (record is null) File.Delete(Path.Combine(data, name));
+                else if (AtomicFile.Read(Path.Combine(data, name)) != record.Bucket) RecordId(data, record, id: null);
+            }
+        }
     }
 
-    private static void Write(string path, string? bucket)
+    /// <summary>Lists the configured buckets. One that both settings name is listed once.</summary>
+    public static List<BucketRecord> List(IConfiguration settings)
     {
-        if (bucket is null) File.Delete(path);
-        else if (AtomicFile.Read(path) != bucket) AtomicFile.Write(path, bucket, AtomicFile.Readable);
+        var store = GetStore(settings);
+        List<BucketRecord> records = store is null ? [] : [new(StoreName, store)];
+        if (GetBucket(settings, OriginalsSection) is { } originals && originals != store)
+            records.Add(new(OriginalsName, originals));
+        return records;
+    }
+
+    /// <summary>Returns the ID that was recorded for a bucket, or null.</summary>
+    public static string? FindId(string data, BucketRecord record)
+    {
+        var path = Path.Combine(data, record.FileName);
+        return AtomicFile.Read(path) == record.Bucket ? File.ReadLines(path).ElementAtOrDefault(1) : null;
+    }
+
+    /// <summary>Records a bucket with its ID, or without one.</summary>
+    public static void RecordId(string data, BucketRecord record, string? id)
+    {
+        var lines = id is null ? record.Bucket : $"{record.Bucket}\n{id}";
+        lock (Writing) AtomicFile.Write(Path.Combine(data, record.FileName), lines, AtomicFile.Readable);
     }
 
     private static string? DescribeChange(string section, string? recorded, string? configured)

@@ -92,6 +92,7 @@ internal static class Server
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
+        if (DataBuckets.List(builder.Configuration).Count > 0) AddBucketWatcher(builder.Services, arguments);
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
         builder.Services.AddEdgeInternal();
@@ -99,6 +100,14 @@ internal static class Server
             services, management?.Services, folder.SecretPath));
         builder.Services.AddMillraceTelemetry(builder.Configuration, "serve");
         return builder;
+    }
+
+    private static void AddBucketWatcher(IServiceCollection services, ServeArguments arguments)
+    {
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<BucketWatcher>(
+            provider, new BucketCheck(arguments.Data.FullName, provider), arguments.AcceptsStore));
+        services.AddSingleton<IReadinessCheck>(provider => provider.GetRequiredService<BucketWatcher>());
+        services.AddHostedService(provider => provider.GetRequiredService<BucketWatcher>());
     }
 
     private static void AddCallers(IServiceCollection services, EmbeddedManagement? management)

@@ -98,6 +98,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     {
         var checks = GetBackendChecks(services)
             .Append((MountDiagnostics.Part, token => MountDiagnostics.RunAsync(services, arguments.Data, token)));
+        if (arguments.Data is { } data)
+            checks = checks.Prepend(("store", token => StoreDiagnostics.CheckBucketsAsync(new(data, services), token)));
         foreach (var (part, examine) in checks)
         {
             foreach (var finding in await RunWithTimeoutAsync(part, examine, cancellationToken)) yield return finding;
@@ -125,9 +127,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     {
         try
         {
-            var builder = Compose();
-            var warnings = SettingsCheck.FindAmbiguous(ConfiguredSetting.Read(builder.Configuration));
-            return (builder, [.. warnings.Select(warning => Finding.Warning("settings", warning))]);
+            return (Compose(), []);
         }
         catch (UsageException exception)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Millrace.Core.Objects;
+using Millrace.Hosting.SingleServer;
 using Millrace.Storage.Files;
 
 namespace Millrace.Doctor;
@@ -23,6 +24,22 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
             return await ExamineAsync(key, cancellationToken);
         }
         catch (ObjectStoreException exception)
+        {
+            return [Finding.Error("store", exception.Message)];
+        }
+    }
+
+    /// <summary>Reports the state of a bucket that keeps a single server from starting.</summary>
+    public static async Task<IReadOnlyList<Finding>> CheckBucketsAsync(
+        BucketCheck check, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var problem = await check.FindHiddenAsync(cancellationToken)
+                ?? await check.FindLostAsync(cancellationToken);
+            return problem is null ? [] : [Finding.Error("store", problem)];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return [Finding.Error("store", exception.Message)];
         }

@@ -34,8 +34,9 @@ internal static class ServeCommand
 
     private static readonly Option<bool> AcceptStore = new(DataStoreCheck.AcceptOption)
     {
-        Description = "Start even if the data directory's object store is missing or is another store, and expect "
-            + "that store from now on. Use this option only once, because it hides a volume that is not mounted.",
+        Description = "Start even if the data directory's object store or bucket is missing, emptied or another one, "
+            + "or if a new bucket hides originals, and expect that state from now on. Use this option only once, "
+            + "because it hides a volume that is not mounted.",
     };
 
     private static readonly Option<bool> Open = RoleOptions.Open();

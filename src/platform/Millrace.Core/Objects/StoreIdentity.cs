@@ -17,6 +17,12 @@ public sealed class StoreIdentity
 
     public static readonly ObjectKey Key = ObjectKey.Parse("store-identity");
 
+    /// <summary>
+    /// The ID by which a single server recognizes its bucket. Unlike <see cref="Key"/>, no running process writes it
+    /// again, so its absence shows that the bucket was emptied.
+    /// </summary>
+    public static readonly ObjectKey BucketKey = ObjectKey.Parse("original-store-identity");
+
     // The credentials of a bucket of originals may be limited to keys that start with "original".
     private const string ProbePrefix = "original-probes/";
     private const int ProbeDigits = 32;
@@ -49,14 +55,8 @@ public sealed class StoreIdentity
     /// <exception cref="ObjectStoreException">The store cannot be read or written.</exception>
     public async Task ReadAsync(IObjectStore store, Guid fresh, CancellationToken cancellationToken)
     {
-        if (await FindAsync(store, cancellationToken) is not { } found)
-        {
-            var text = Encoding.ASCII.GetBytes(Latest == Unread ? fresh.ToString("N") : Latest);
-            await store.PutAsync(Key, new MemoryStream(text), text.Length, PutMode.Create, cancellationToken);
-
-            // Another process may have created the object first.
-            found = await FindAsync(store, cancellationToken) ?? Unread;
-        }
+        var text = Latest == Unread ? fresh.ToString("N") : Latest;
+        var found = await FindOrCreateAsync(store, Key, text, cancellationToken) ?? Unread;
         if (_text == Unread) _text = found;
         if (found != Unread) _latest = found;
     }
@@ -83,9 +83,25 @@ public sealed class StoreIdentity
 
     /// <summary>Returns a store's ID, or null if the store has none.</summary>
     /// <exception cref="ObjectStoreException">The store cannot be read.</exception>
-    public static async Task<string?> FindAsync(IObjectStore store, CancellationToken cancellationToken)
+    public static Task<string?> FindAsync(IObjectStore store, CancellationToken cancellationToken) =>
+        FindAsync(store, Key, cancellationToken);
+
+    /// <summary>Returns the ID under a key, after storing the given one if there is none.</summary>
+    /// <exception cref="ObjectStoreException">The store cannot be read or written.</exception>
+    public static async Task<string?> FindOrCreateAsync(
+        IObjectStore store, ObjectKey key, string fresh, CancellationToken cancellationToken)
     {
-        await using var stored = await store.GetAsync(Key, new ByteRange(0, LengthMax), cancellationToken);
+        if (await FindAsync(store, key, cancellationToken) is { } found) return found;
+        await store.PutAsync(key, Encoding.ASCII.GetBytes(fresh), PutMode.Create, cancellationToken);
+
+        // Another process may have created the object first.
+        return await FindAsync(store, key, cancellationToken);
+    }
+
+    /// <inheritdoc cref="FindAsync(IObjectStore, CancellationToken)"/>
+    public static async Task<string?> FindAsync(IObjectStore store, ObjectKey key, CancellationToken cancellationToken)
+    {
+        await using var stored = await store.GetAsync(key, new ByteRange(0, LengthMax), cancellationToken);
         if (stored is null) return null;
         using var reader = new StreamReader(stored.Content, Encoding.ASCII);
         return await reader.ReadToEndAsync(cancellationToken);
