@@ -5,8 +5,8 @@ namespace Millrace.Commands.Tests.StoredOriginals;
 /// <summary>A disk of 200 MB in a mount namespace, which outlives the processes that use it.</summary>
 internal sealed class ModelDisk : IAsyncDisposable
 {
-    /// <summary>The free space below which a server with default settings evicts its trash.</summary>
-    public const long LowBytes = 128 << 20;
+    // Less than a server with default settings reserves.
+    private const long FreeBytes = 30 << 20;
 
     private readonly MillraceProcess _holder;
     private readonly string _path;
@@ -39,10 +39,10 @@ internal sealed class ModelDisk : IAsyncDisposable
             ],
             environment);
 
-    /// <summary>Writes another program's file, which leaves the given space free.</summary>
-    public void Fill(long freeBytes)
+    /// <summary>Writes another program's file, which leaves no space for uploads.</summary>
+    public void Fill()
     {
-        var size = new DriveInfo(this[""]).AvailableFreeSpace - freeBytes;
+        var size = new DriveInfo(this[""]).AvailableFreeSpace - FreeBytes;
         File.OpenHandle(this["filler"], FileMode.CreateNew, FileAccess.Write, preallocationSize: size).Dispose();
     }
 

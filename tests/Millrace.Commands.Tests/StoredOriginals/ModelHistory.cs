@@ -1,48 +1,30 @@
 using System.Globalization;
-using ImageMagick;
+using static Millrace.Commands.Tests.StoredOriginals.ModelFiles;
 
 namespace Millrace.Commands.Tests.StoredOriginals;
 
 /// <summary>Runs random commands on a <see cref="ModelWorld"/>, and compares each exit code with the result.</summary>
-internal sealed class ModelHistory(ModelWorld world, ModelRunner runner, Random random)
+internal sealed class ModelHistory(ModelWorld world, ModelRunner runner, ModelFiles files, Random random)
 {
     private static readonly string[] Folders = ["a/", "a/2026/", "a-archive/", "b/"];
 
-    private int _images;
-
     public async Task ImportAsync()
     {
-        ChangePhotos();
+        files.ChangePhotos();
         var prefix = Pick([.. Folders, ""]);
         var step = await runner.RunAsync(
             ["originals", "import", world.Disk["photos"], "--prefix", prefix, "--delete"], IsIn(prefix));
-        var files = step.After.Files.Where(each => IsIn("photos/")(each.Key) && Path.HasExtension(each.Key))
+        var photos = step.After.Files.Where(each => IsIn("photos/")(each.Key) && Path.HasExtension(each.Key))
             .ToDictionary(each => prefix + each.Key["photos/".Length..], each => each.Value);
-        Assert.All(files, file => Assert.Equal(file.Value, step.After.Live[file.Key]));
+        Assert.All(photos, file => Assert.Equal(file.Value, step.After.Live[file.Key]));
 
         // A dangling link can hide files that were to be uploaded.
-        var isComplete = step.After.Live.Keys.Where(IsIn(prefix)).All(files.ContainsKey);
+        var isComplete = step.After.Live.Keys.Where(IsIn(prefix)).All(photos.ContainsKey);
         if (step.IsDone) Assert.True(isComplete);
         else Assert.True(!isComplete || step.After.Files.ContainsKey("photos/gone"));
     }
 
-    public async Task ExportAsync()
-    {
-        var prefix = await PickFolderAsync();
-        Write($"outside/{_images}.png");
-        var stale = $"export/stale/old{_images}.png";
-        Write(stale);
-        Link(Pick(["export/x", "export/y"]), Pick(["stale", "."]));
-        // An export writes through links, so those that leave its directory have names that no original uses.
-        Link(Pick(["export/latest", "export/elsewhere"]), Pick(["../outside", "../photos"]));
-        var step = await runner.RunAsync(
-            ["originals", "export", world.Disk["export"], "--prefix", prefix, "--delete"], _ => false, IsIn("export/"));
-        var originals = step.After.Live.Where(each => IsIn(prefix)(each.Key)).ToList();
-        var isComplete = originals.Count > 0 && !step.After.Files.ContainsKey(stale) && originals.TrueForAll(each =>
-            world.Disk["export/" + each.Key[prefix.Length..]] is var file && File.Exists(file)
-            && ModelWorld.Hash(File.ReadAllBytes(file)) == each.Value);
-        Assert.Equal(isComplete, step.IsDone);
-    }
+    public async Task ExportAsync() => await files.ExportAsync(await PickFolderAsync());
 
     public async Task RenameAsync()
     {
@@ -88,36 +70,36 @@ internal sealed class ModelHistory(ModelWorld world, ModelRunner runner, Random 
         Assert.True(undo.IsDone);
     }
 
-    /// <summary>Undoes a deletion on a disk that is low, or that becomes low through the restore's copies.</summary>
-    public async Task UndoOnLowDiskAsync()
-    {
-        if (await DeleteFolderAsync() is not var (before, deletion)) return;
-        world.ServerDisk.Fill(ModelDisk.LowBytes + (random.Next(2) == 0 ? 50_000 : -30_000_000));
-        var undo = await runner.UndoAsync(deletion);
-        world.ServerDisk.Free();
-        var after = await world.ObserveAsync();
-        Assert.Equal(before.Live, after.Live);
-        Assert.Equal(before.Trash, after.Trash);
-        Assert.Equal(0, undo.ExitCode);
-    }
-
-    /// <summary>Undoes a deletion after the disk was low during an upload. Only the trash may lose images.</summary>
+    /// <summary>Undoes a deletion after an upload has found the disk full.</summary>
     public async Task UndoAfterFullDiskAsync()
     {
-        if (await DeleteFolderAsync() is not var (before, deletion)) return;
-        using var image = new MemoryStream(CreateImage());
-        world.ServerDisk.Fill(ModelDisk.LowBytes - 30_000_000);
-        var upload = await world.Originals.UploadAsync($"visitor/{_images}.png", image, cancellationToken: Cancel);
+        var (prefix, before) = (await PickFolderAsync(), await world.ObserveAsync());
+        if (!before.Live.Keys.Any(IsIn(prefix))) return;
+        var deletion = await runner.ExecuteAsync("originals", "delete", "--prefix", prefix);
+        Assert.Equal(0, deletion.ExitCode);
+        world.ServerDisk.Fill();
+        using var image = new MemoryStream(files.CreateImage());
+        var rejection = await Record.ExceptionAsync(
+            () => world.Originals.UploadAsync("visitor.png", image, cancellationToken: Cancel));
         world.ServerDisk.Free();
-        var undo = await runner.UndoAsync(deletion);
-        var live = (await world.ObserveAsync()).Live;
-        Assert.True(live.Remove(upload.Path));
-        Assert.Empty(live.Except(before.Live));
-        var missing = before.Live.Keys.Except(live.Keys).ToList();
-        Assert.Equal(world.HasBucket, missing.Count == 0);
-        Assert.Equal(missing.Count == 0 ? 0 : 1, undo.ExitCode);
-        Assert.Equal(missing, undo.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => line.Split(": ")[0]).Order(StringComparer.Ordinal));
+
+        Assert.Equal(world.HasBucket, rejection is null);
+        Assert.Equal(0, (await runner.UndoAsync(deletion)).ExitCode);
+        var after = await world.ObserveAsync();
+        Assert.Subset(after.Images, before.Images);
+        Assert.All(before.Live.Keys.Where(IsIn(prefix)), path => Assert.Equal(before.Live[path], after.Live[path]));
+    }
+
+    /// <summary>Names the folder <c>a</c> without its slash, while <c>a-archive/</c> has originals.</summary>
+    public async Task DeleteAmbiguousAsync()
+    {
+        foreach (var path in (string[])["a/0.png", "a-archive/0.png", "a-archive/0.png"])
+        {
+            using var image = new MemoryStream(files.CreateImage());
+            await world.Originals.UploadAsync(path, image, cancellationToken: Cancel);
+        }
+        string[] verb = random.Next(2) == 0 ? ["delete"] : ["trash", "empty"];
+        Assert.False((await runner.RunAsync(["originals", .. verb, "--prefix", "a"], _ => false)).IsDone);
     }
 
     public async Task EmptyTrashAsync()
@@ -140,48 +122,6 @@ internal sealed class ModelHistory(ModelWorld world, ModelRunner runner, Random 
             downloaded.Add(ModelWorld.Hash(await world.Originals.DownloadAsync(path, Cancel)));
         Assert.NotEmpty(downloaded);
         Assert.Equal(before.Images, downloaded);
-    }
-
-    private static Func<string, bool> IsIn(string folder) => path => path.StartsWith(folder, StringComparison.Ordinal);
-
-    // Returns null if the folder was empty.
-    private async Task<(WorldState Before, ModelResult Result)?> DeleteFolderAsync()
-    {
-        var (prefix, before) = (await PickFolderAsync(), await world.ObserveAsync());
-        var result = await runner.ExecuteAsync("originals", "delete", "--prefix", prefix);
-        Assert.Equal(0, result.ExitCode);
-        return before.Live.Keys.Any(IsIn(prefix)) ? (before, result) : null;
-    }
-
-    private void ChangePhotos()
-    {
-        for (var i = 0; i < 12; i++) Write($"photos/{Pick(["", "x/", "y/", "2026/"])}{random.Next(6)}.png");
-        File.Delete(world.Disk[$"photos/{random.Next(6)}.png"]);
-        foreach (var link in (string[])["up", "gone"]) File.Delete(world.Disk["photos/" + link]);
-        var directory = Directory.CreateDirectory(world.Disk["photos/" + Pick(["x", "y"])]);
-        switch (random.Next(6))
-        {
-            case 0: Link("photos/up", "."); break;
-            case 1: Link("photos/gone", "../unmounted"); break;
-            case 2: Array.ForEach(directory.GetFiles(), file => file.Delete()); break;
-            case 3: directory.Delete(recursive: true); break;
-        }
-    }
-
-    private void Write(string file) => world.Disk.Write(file, CreateImage());
-
-    // Some images are too large for a row of the store's database.
-    private byte[] CreateImage()
-    {
-        using var image = new MagickImage(MagickColors.Teal, 8, 8);
-        return [
-            .. image.ToByteArray(MagickFormat.Png), .. new byte[random.Next(2) * 70_000],
-            .. BitConverter.GetBytes(_images++)];
-    }
-
-    private void Link(string link, string target)
-    {
-        if (!Path.Exists(world.Disk[link])) File.CreateSymbolicLink(world.Disk[link], target);
     }
 
     private async Task<string> PickFolderAsync()

@@ -13,10 +13,13 @@ internal sealed record ModelStep(WorldState Before, WorldState After, ModelResul
 
 /// <summary>
 /// Runs and kills commands on a <see cref="ModelWorld"/>. After each step, including a killed one, every image must be
-/// live or in the trash, and nothing outside the command's target may have changed.
+/// live or in the trash, and nothing outside the command's target may have changed. The bytes of every local file must
+/// still exist somewhere, unless an export has left the file equal to its original, or the command has <c>--force</c>.
 /// </summary>
 internal sealed class ModelRunner(ModelWorld world, Random random)
 {
+    private readonly HashSet<KeyValuePair<string, string>> _exported = [];
+
     /// <summary>Runs a step. A third are first killed after their first effect, some with the server.</summary>
     public async Task<ModelStep> RunAsync(
         string[] command, Func<string, bool> isTargetPath, Func<string, bool>? isTargetFile = null)
@@ -40,6 +43,14 @@ internal sealed class ModelRunner(ModelWorld world, Random random)
             Assert.Equal(
                 before.Files.Where(each => isTargetFile?.Invoke(each.Key) != true),
                 after.Files.Where(each => isTargetFile?.Invoke(each.Key) != true));
+            var remaining = after.Images.Union(after.Files.Values).ToHashSet();
+            var lost = before.Files.Except(_exported).Where(file => !remaining.Contains(file.Value));
+            if (!command.Contains("--force")) Assert.Empty(lost);
+            if (command is [_, "export", ..])
+            {
+                var live = after.Live.Values.ToHashSet();
+                _exported.UnionWith(after.Files.Where(file => isTargetFile!(file.Key) && live.Contains(file.Value)));
+            }
             return after;
         }
     }
@@ -66,11 +77,11 @@ internal sealed class ModelRunner(ModelWorld world, Random random)
         return hasEffect;
     }
 
-    public async Task<string> DescribeAsync() =>
-        string.Join(' ', await world.Originals.ListAsync("", Cancel).ToListAsync(Cancel))
-        + DescribeDirectory(world.Disk["export"]);
-
     public static string DescribeDirectory(string path) => $"{Directory.GetLastWriteTimeUtc(path).Ticks}";
+
+    private async Task<string> DescribeAsync() =>
+        string.Join(' ', await world.Originals.ListAsync("", Cancel).ToListAsync(Cancel))
+        + DescribeDirectory(world.Disk["export"]) + DescribeDirectory(world.Disk["mirror"]);
 
     private static async Task<ModelResult> FinishAsync(string name, MillraceProcess process)
     {

@@ -3,6 +3,9 @@ namespace Millrace.Commands.Tests.StoredOriginals;
 /// <summary>Backs up, restores and migrates a <see cref="ModelWorld"/>, and checks what the backup contains.</summary>
 internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random random)
 {
+    // A migration writes this file just before it moves the first original.
+    private const string BucketRecord = "data/originals.bucket";
+
     private static readonly string[] Migration = ["originals", "migrate"];
 
     private WorldState? _backup;
@@ -41,12 +44,13 @@ internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random r
         await BackUpAsync();
         var before = await world.ObserveAsync();
         await world.AddBucketAsync();
-        await runner.KillAsync(Migration, runner.DescribeAsync);
+        await runner.KillAsync(Migration, () => Task.FromResult($"{File.Exists(world.ServerDisk[BucketRecord])}"));
 
         // The first copy can exist while its source is still there, and an update then loses nothing.
         await runner.ExecuteAsync("backup", world.Disk["backup"]);
         Assert.Equal(before.Images, await world.ReadBackupAsync());
         Assert.Equal(0, (await runner.ExecuteAsync(Migration)).ExitCode);
+        await world.RestartAsync();
         AssertSameOriginals(before, await world.ObserveAsync());
         await BackUpAsync();
     }

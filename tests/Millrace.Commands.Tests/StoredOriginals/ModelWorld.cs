@@ -30,6 +30,8 @@ internal sealed class ModelWorld : IAsyncDisposable
         ("PATH", $"{Path.GetDirectoryName(TestFiles.Executable)}:{Environment.GetEnvironmentVariable("PATH")}"),
     ];
 
+    private static readonly string[] Directories = ["photos", "export", "mirror", "outside", "converted"];
+
     private MillraceProcess? _server;
     private HttpClient? _http;
     private SwiftCluster? _swift;
@@ -50,10 +52,7 @@ internal sealed class ModelWorld : IAsyncDisposable
     {
         await KillServerAsync();
         ServerDisk ??= await ModelDisk.MountAsync(Disk["small"]);
-        string[] serve = ["serve", "--urls", "http://127.0.0.1:0", "--open", "--kernels", "1"];
-
-        // A sweep would evict the trash at a random moment while the disk is low.
-        _server = Start(serve, ("Edge__Originals__SweepInterval", "1.00:00:00"));
+        _server = Start(["serve", "--urls", "http://127.0.0.1:0", "--open", "--kernels", "1"]);
         _http = await _server.ConnectAsync();
         Originals = new MillraceClient(new() { BaseUrl = _http.BaseAddress }, _http).Originals;
     }
@@ -65,8 +64,10 @@ internal sealed class ModelWorld : IAsyncDisposable
         _server = null;
     }
 
+    /// <summary>Kills the server, and adds a bucket to its settings.</summary>
     public async Task AddBucketAsync()
     {
+        await KillServerAsync();
         _swift = await SwiftCluster.StartAsync(Directory.CreateDirectory(Disk["swift"]).FullName, 1, Cancel);
         using var s3 = new AmazonS3Client(
             new BasicAWSCredentials(SwiftCluster.AccessKey, SwiftCluster.SecretKey),
@@ -75,12 +76,14 @@ internal sealed class ModelWorld : IAsyncDisposable
         var bucket = new { Bucket = "originals", _swift.Endpoint, AllowRacingCreates = true };
         var settings = new { Storage = new { Originals = new { Region = "local", S3 = bucket } } };
         await File.WriteAllTextAsync(ServerDisk["data/millrace.json"], JsonSerializer.Serialize(settings), Cancel);
-        await RestartAsync();
     }
 
     /// <summary>Starts a command on the data directory.</summary>
-    public MillraceProcess Start(string[] arguments, params (string, string)[] variables) => ServerDisk.Start(
-        [TestFiles.Executable, .. arguments, "--data", Disk["small/data"]], [.. Variables, .. variables]);
+    public MillraceProcess Start(string[] arguments)
+    {
+        string[] data = arguments[0] == "convert" ? [] : ["--data", Disk["small/data"]];
+        return ServerDisk.Start([TestFiles.Executable, .. arguments, .. data], Variables);
+    }
 
     public MillraceProcess StartShell(string script) => ServerDisk.Start(["/bin/sh", "-c", script], Variables);
 
@@ -105,7 +108,9 @@ internal sealed class ModelWorld : IAsyncDisposable
     {
         var live = await Originals.ListAsync("", Cancel)
             .ToDictionaryAsync(each => each.Path, each => each.Sha256, cancellationToken: Cancel);
-        var files = ((string[])["photos", "export", "outside"]).SelectMany(name => ListFiles(new(Disk[name])))
+
+        // The hidden files are the records and the drafts of commands.
+        var files = Directories.SelectMany(name => ListFiles(new(Disk[name]))).Where(file => file.Name[0] != '.')
             .ToDictionary(
                 file => Path.GetRelativePath(Disk.Path, file.FullName),
                 file => file.LinkTarget ?? Hash(File.ReadAllBytes(file.FullName)));

@@ -19,13 +19,15 @@ public sealed class NoLossTests
         await world.RestartAsync();
         var random = new Random(seed);
         var runner = new ModelRunner(world, random);
-        var history = new ModelHistory(world, runner, random);
+        var files = new ModelFiles(world, runner, random);
+        var history = new ModelHistory(world, runner, files, random);
         var stores = new ModelStores(world, runner, random);
         Func<Task>[] steps =
         [
             history.ImportAsync, history.ImportAsync, history.ImportAsync, history.ExportAsync, history.RenameAsync,
-            history.OverwriteAsync, history.DeleteAsync, history.UndoOnLowDiskAsync, history.UndoAfterFullDiskAsync,
-            history.EmptyTrashAsync, stores.BackUpAsync, stores.RestoreAsync,
+            history.OverwriteAsync, history.DeleteAsync, history.DeleteAmbiguousAsync, history.UndoAfterFullDiskAsync,
+            history.EmptyTrashAsync, files.ExportOverPhotosAsync, files.MirrorAsync, files.ConvertAsync,
+            stores.BackUpAsync, stores.RestoreAsync,
         ];
         await history.ImportAsync();
         for (var round = 1; round <= rounds; round++)
