@@ -42,6 +42,8 @@ public sealed class PlanFileTests
 
     [Theory]
     [InlineData("2000.0", "2000.5", 4, "integer")]
+    [InlineData("2000.0", "10.000", 4, "10000")]
+    [InlineData("\"5\"", "\"10.000\"", 5, "10000")]
     [InlineData("2000.0", "1e19", 4, "integer")]
     [InlineData("2000.0", "null", 4, "plans.basic[0].monthlyMicros")]
     [InlineData("2000.0,", "2000.0 x", 4, "JSON")]
@@ -65,6 +67,10 @@ public sealed class PlanFileTests
     [Fact]
     public void Parse_WithTheUnboundedTierTwice_IsRejected() => Assert.Throws<InvalidDataException>(
         () => Parse("\"tiers\": [ {", "\"tiers\": [ { \"priceMicros\": 7 }, {"));
+
+    [Fact]
+    public void Parse_WithACurrencyThatDoesNotExist_IsRejected() =>
+        Assert.Throws<InvalidDataException>(() => Parse("EUR", "EUO"));
 
     [Fact]
     public void Parse_WithRandomDamage_ThrowsOnlyInvalidData()
@@ -92,14 +98,14 @@ public sealed class PlanFileTests
         var path = Path.Combine(folder.Path, "basic.json");
         File.WriteAllText(path, """
             { "plan": "basic", "version": 3, "currency": "EUR", // From 'plans show'.
-              "limits": { "requestsPerSecond": 0.5, "burst": 2000.0, "inFlight": 1, "jobsOpen": 1, "bytesMax": 1,
+              "limits": { "requestsPerSecond": 2.125, "burst": 2000.0, "inFlight": 1, "jobsOpen": 1, "bytesMax": 1,
                 "pixelsMax": 1e8, "lanes": ["bulk",], "retentionSeconds": 60, "storedBytesMax": 5e9, } }
             """, Encoding.UTF8);
 
         var body = PlanDocument.Read(path);
 
         var expected = JsonNode.Parse("""
-            { "currency": "EUR", "limits": { "requestsPerSecond": 0.5, "burst": 2000, "inFlight": 1, "jobsOpen": 1,
+            { "currency": "EUR", "limits": { "requestsPerSecond": 2.125, "burst": 2000, "inFlight": 1, "jobsOpen": 1,
               "bytesMax": 1, "pixelsMax": 100000000, "lanes": ["bulk"], "retentionSeconds": 60,
               "storedBytesMax": 5000000000 } }
             """)!;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration.Json;
+using Millrace.Core.Numbers;
 
 namespace Millrace.Hosting.Configuration;
 
@@ -31,7 +32,7 @@ internal sealed class SettingsFile : JsonConfigurationSource
         {
             if (text is null) return known.Default as string;
             if (known.Type != typeof(int) && known.Type != typeof(long)) return text;
-            if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)) return text;
+            if (TypedNumber.Parse(text) is not { IsSuccess: true, Value: var number }) return text;
             return decimal.IsInteger(number) ? number.ToString("0", CultureInfo.InvariantCulture) : text;
         }
     }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json.Nodes;
+using Millrace.Core.Numbers;
 using Millrace.Hosting;
 using static Millrace.Admin.AdminCommand;
 
@@ -110,8 +110,9 @@ internal static class TenantsCommand
     private static JsonNode ParseLimit(string limit, string value)
     {
         if (limit == "lanes") return new JsonArray([.. value.Split(',').Select(lane => (JsonNode)lane)]);
-        return decimal.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : throw new UsageException($"--override: The value of {limit} must be a number or 'plan'.");
+        var number = TypedNumber.Parse(value);
+        return number.IsSuccess
+            ? number.Value
+            : throw new UsageException($"--override: The value of {limit} must be a number or 'plan'. {number.Error}");
     }
 }

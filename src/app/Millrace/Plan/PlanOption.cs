@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Millrace.Core.Cells;
+using Millrace.Core.Numbers;
 using Millrace.Hosting;
 
 namespace Millrace.Plan;
@@ -82,9 +83,11 @@ internal sealed record PlanOption(
     public PlanFigures Apply(ParseResult parsed, PlanFigures figures)
     {
         if (parsed.GetValue(Option) is not { } text) return figures;
-        var isNumber = double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
+        var number = TypedNumber.Parse(text);
+        if (!number.IsSuccess) throw new UsageException($"{Name}: '{text}' is invalid. {number.Error}");
+        var value = (double)number.Value;
         var kind = IsCount ? "an integer" : "a number";
-        return isNumber && value >= Min && value <= Max && (!IsCount || double.IsInteger(value))
+        return value >= Min && value <= Max && (!IsCount || double.IsInteger(value))
             ? Set(figures, value)
             : throw new UsageException(string.Create(
                 CultureInfo.InvariantCulture, $"{Name}: '{text}' is invalid. Use {kind} from {Min} to {Max}."));

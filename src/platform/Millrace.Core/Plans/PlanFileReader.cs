@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using Millrace.Core.Numbers;
 using Millrace.Imaging.Text;
 
 namespace Millrace.Core.Plans;
@@ -135,7 +135,7 @@ public sealed class PlanFileReader
         if (type == typeof(string)) return isString ? JsonValue.Create(text) : null;
         if (type == typeof(DateTimeOffset))
             return isString && reader.TryGetDateTimeOffset(out _) ? JsonValue.Create(text) : null;
-        return type.IsEnum ? ParseEnum(text, type) : ParseNumber(text, type);
+        return type.IsEnum ? ParseEnum(text, type) : ReadNumber(ref reader, type);
     }
 
     // Hyphens are ignored, so that units can be written as in the management API.
@@ -145,9 +145,16 @@ public sealed class PlanFileReader
             ? JsonValue.Create(Enum.GetName(type, value))
             : null;
 
-    private static JsonValue? ParseNumber(string text, Type type)
+    private JsonValue? ReadNumber(ref Utf8JsonReader reader, Type type)
     {
-        if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)) return null;
+        var text = ReadText(ref reader);
+
+        // 'plans show --json' prints a fraction such as 2.125, but never one that ends in a zero.
+        var isPrinted = type == typeof(double) && reader.TokenType == JsonTokenType.Number && !text.EndsWith('0');
+        if (isPrinted) return reader.TryGetDecimal(out var fraction) ? JsonValue.Create(fraction) : null;
+        var parsed = TypedNumber.Parse(text);
+        if (!parsed.IsSuccess) throw CreateError(reader.TokenStartIndex, parsed.Error);
+        var number = parsed.Value;
         if (type == typeof(double)) return JsonValue.Create(number);
         return decimal.IsInteger(number) && Math.Abs(number) <= GetMaximum(type)
             ? JsonValue.Create((long)number)

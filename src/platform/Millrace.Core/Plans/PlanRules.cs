@@ -29,8 +29,8 @@ public static class PlanRules
     public static IReadOnlyList<string> Validate(PlanTerms terms)
     {
         var failures = new List<string>(Validate(terms.Limits));
-        if (terms.Currency is not { Length: 3 } || !terms.Currency.All(char.IsAsciiLetterUpper))
-            failures.Add("currency must be three uppercase letters, for example EUR.");
+        if (!CurrencyCodes.Exists(terms.Currency))
+            failures.Add("currency must be the uppercase ISO 4217 code of a currency, for example EUR.");
         if (terms.MonthlyMicros is < 0 or > PriceMicrosMax)
             failures.Add($"monthlyMicros must be between 0 and {PriceMicrosMax}.");
         if (terms.Charges.Select(charge => charge.Unit).Distinct().Count() != terms.Charges.Count)
