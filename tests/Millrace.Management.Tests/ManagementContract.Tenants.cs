@@ -25,13 +25,14 @@ public abstract partial class ManagementContract
     public async Task SearchTenants_MatchesLiteralTextInAnyCaseAcrossPages()
     {
         var app = await OpenWithPlanAsync();
-        string[] names = ["Acme", "The ACME shop", "50% *off*", "a_b [c]?", "x\\y"];
+        string[] names = ["Acme", "The ACME shop", "50% *off*", "a_b [c]?", "x\\y", "Öl (für 1.5$)"];
         var all = AssertSuccess(await app.Tenants.CreateAsync(
             TestApp.Actor, [.. names.Select(name => new NewTenant(name, Plan))], Cancel));
         (string Text, string[] Names)[] searches =
         [
             ("aCme", names[..2]), ("%", [names[2]]), ("*", [names[2]]), ("_", [names[3]]), ("[c]?", [names[3]]),
             ("\\", [names[4]]), ("t", [names[1]]), (all[4].Id[..12], [names[4]]), ("none", []),
+            ("ol (FUR 1.5$)", [names[5]]), ("ácmè", names[..2]), ("a.m", []), (new('o', 253), []),
         ];
 
         foreach (var (text, expected) in searches)

@@ -14,7 +14,7 @@ public sealed record OriginalQuery(string Prefix, string? After, int Limit)
     /// <summary>Whether paths that have a slash after the prefix are listed as one entry for their folder.</summary>
     public bool GroupsFolders { get; init; }
 
-    /// <summary>Text that the last segment of a path must contain, in any case and Unicode form.</summary>
+    /// <summary>Text that the last segment of a path must contain, in any case and with any accents.</summary>
     public string Search { get; init; } = "";
 }
 
@@ -34,13 +34,14 @@ internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit
     {
         var page = new OriginalPage([], [], null, commit.Bytes, commit.Count);
         var (originals, folders, examined, last) = (new List<StoredOriginal>(), new List<string>(), 0, "");
-        var search = OriginalPath.Normalize(query.Search);
+        var search = OriginalPath.RemoveAccents(query.Search);
         await foreach (var (path, original) in ListAsync(cancellationToken))
         {
             if (originals.Count + folders.Count == query.Limit || ++examined > OriginalQuery.ExaminedMax)
                 return page with { Originals = originals, Folders = folders, Next = last };
             last = path;
-            if (!OriginalPath.Normalize(GetName(path)).Contains(search, StringComparison.OrdinalIgnoreCase)) continue;
+            var name = search.Length == 0 ? "" : OriginalPath.RemoveAccents(GetName(path));
+            if (!name.Contains(search, StringComparison.OrdinalIgnoreCase)) continue;
             if (original is null) folders.Add(path);
             else originals.Add(original);
         }

@@ -37,6 +37,11 @@ public static class OriginalPath
     public static string Decompose(string path) =>
         Ascii.IsValid(path) ? path : UnicodeComposition.Instance.Normalize(path, composes: false);
 
+    /// <summary>Returns the composed form of a text without its accents, for searching and sorting.</summary>
+    public static string RemoveAccents(string text) => Ascii.IsValid(text)
+        ? text
+        : Normalize(string.Concat(Decompose(text).Where(letter => letter is < '\u0300' or > '\u036F')));
+
     /// <summary>Returns a sentence that explains why a path is invalid, or null if the path is valid.</summary>
     public static string? Check(string path)
     {

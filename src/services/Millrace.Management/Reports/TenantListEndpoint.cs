@@ -22,7 +22,8 @@ internal sealed class TenantListEndpoint(TenantRepository tenants, ReportAccess 
                 .. Pages.Parameters(),
                 Schemas.Query("state", "Filters by state: active, suspended or deleted."),
                 Schemas.Query(
-                    "search", "Filters by text that the name contains, in any case, or with which the ID starts."),
+                    "search",
+                    "Filters by text that the name contains, ignoring case and accents, or with which the ID starts."),
                 Schemas.Query("host", "Filters by host name."),
                 Schemas.Query(
                     "sort", "id (the default), name, usage or cost. The last two start with the highest value of "

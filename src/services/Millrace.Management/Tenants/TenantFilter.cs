@@ -1,6 +1,8 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Tenants;
@@ -10,9 +12,13 @@ public sealed record TenantFilter
 {
     internal const string IdPrefix = "t-";
 
+    // The Latin, Greek and Cyrillic letters, by their lowercase form without accents.
+    private static readonly ILookup<string, Rune> Variants = Enumerable.Range('A', 0x500 - 'A')
+        .Concat(Enumerable.Range(0x1E00, 0x100)).Select(code => new Rune(code)).Where(Rune.IsLetter).ToLookup(Fold);
+
     public TenantState? State { get; init; }
 
-    /// <summary>Text that the name contains, in any case, or with which the ID starts.</summary>
+    /// <summary>Text that the name contains, in any case and with any accents, or with which the ID starts.</summary>
     public string? Search { get; init; }
 
     /// <summary>One of the tenant's host names.</summary>
@@ -60,19 +66,30 @@ public sealed record TenantFilter
     {
         // Without this condition, a search for "t" would match every ID.
         var isId = text.StartsWith(IdPrefix, StringComparison.Ordinal);
-        var (glob, like) = (ToGlob(text), EscapeLike(text));
-        var (start, part) = (like + "%", "%" + like + "%");
+        var start = EscapeLike(text) + "%";
+        var glob = "*" + string.Concat(text.EnumerateRunes().Select(ToGlob)) + "*";
+        var pattern = string.Concat(text.EnumerateRunes().Select(ToPattern));
         return isSqlite
             ? rows.Where(row => EF.Functions.Glob(row.Name, glob) || (isId && EF.Functions.Like(row.Id, start, "\\")))
-            : rows.Where(row => EF.Functions.ILike(row.Name, part, "\\")
-                || (isId && EF.Functions.Like(row.Id, start, "\\")));
+            : rows.Where(row => Regex.IsMatch(row.Name, pattern) || (isId && EF.Functions.Like(row.Id, start, "\\")));
     }
 
-    // SQLite's LIKE ignores the case of ASCII letters only, so each letter becomes a set of both cases.
-    private static string ToGlob(string text) => "*" + string.Concat(text.EnumerateRunes().Select(
-        rune => Rune.IsLetter(rune) || rune.Value is '*' or '?' or '['
-            ? $"[{rune}{Rune.ToLowerInvariant(rune)}{Rune.ToUpperInvariant(rune)}]"
-            : rune.ToString())) + "*";
+    private static string ToGlob(Rune rune)
+    {
+        if (Rune.IsLetter(rune)) return ToSet(rune);
+        return rune.Value is '*' or '?' or '[' ? $"[{rune}]" : rune.ToString();
+    }
+
+    private static string ToPattern(Rune rune) => Rune.IsLetter(rune) ? ToSet(rune) : Regex.Escape(rune.ToString());
+
+    // Neither database ignores accents without an extension, so a letter becomes the set of its variants.
+    private static string ToSet(Rune letter)
+    {
+        Rune[] cases = [letter, Rune.ToLowerInvariant(letter), Rune.ToUpperInvariant(letter)];
+        return $"[{string.Concat(cases.Union(Variants[Fold(letter)]))}]";
+    }
+
+    private static string Fold(Rune letter) => OriginalPath.RemoveAccents(Rune.ToLowerInvariant(letter).ToString());
 
     private static string EscapeLike(string text) =>
         string.Concat(text.Select(letter => letter is '%' or '_' or '\\' ? $"\\{letter}" : $"{letter}"));
