@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Millrace.Management.Keys;
 using Millrace.Management.Store;
 
 namespace Millrace.Management.Audit;
@@ -8,6 +9,8 @@ public sealed class AuditReader
 {
     /// <summary>The maximum page size.</summary>
     public const int PageMax = 1_000;
+
+    private const string KeySubject = "key/";
 
     private readonly DatabaseConnector _database;
 
@@ -43,14 +46,29 @@ public sealed class AuditReader
         { Tenant = row.Tenant })];
     }
 
-    /// <summary>Returns the names of those of the given IDs that belong to an existing tenant or API key.</summary>
+    /// <summary>Returns the names of tenants and API keys by ID, except those that belong to an erased tenant.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     internal Task<Dictionary<string, string>> FindNamesAsync(List<string> ids, CancellationToken cancellationToken) =>
-        _database.ReadAsync(db => db.Tenants
-            .Where(row => ids.Contains(row.Id) && !row.IsRemoved).Select(row => new { row.Id, row.Name })
-            .Concat(
-                db.Keys.Where(row => ids.Contains(row.Id) && !row.IsRemoved).Select(row => new { row.Id, row.Name }))
-            .ToDictionaryAsync(row => row.Id, row => row.Name, cancellationToken));
+        _database.ReadAsync(async db =>
+        {
+            var tenants = db.Tenants.Where(row => !row.IsRemoved);
+            var keys = db.Keys.Where(key => tenants.Any(tenant => tenant.Id == key.Tenant));
+            var names = await tenants.Where(row => ids.Contains(row.Id)).Select(row => new { row.Id, row.Name })
+                .Concat(keys.Where(row => ids.Contains(row.Id)).Select(row => new { row.Id, row.Name }))
+                .ToDictionaryAsync(row => row.Id, row => row.Name, cancellationToken);
+
+            // The row of a revoked key is deleted after a while.
+            List<string> subjects = [.. ids.Except(names.Keys).Select(id => KeySubject + id)];
+            var revocations = await db.Audit.AsNoTracking()
+                .Where(row => subjects.Contains(row.Subject) && row.Action == KeyRepository.RevokeAction)
+                .Where(row => tenants.Any(tenant => tenant.Id == row.Tenant)).ToListAsync(cancellationToken);
+            foreach (var row in revocations)
+            {
+                var end = row.Before!.LastIndexOf(':');
+                if (end >= 0) names[row.Subject[KeySubject.Length..]] = row.Before[..end];
+            }
+            return names;
+        });
 }
 
 /// <summary>The position of an entry in the audit log.</summary>

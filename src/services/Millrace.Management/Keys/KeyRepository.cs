@@ -9,6 +9,9 @@ namespace Millrace.Management.Keys;
 /// <summary>Manages API keys. A key is returned only when it is created, and only its hash is stored.</summary>
 public sealed class KeyRepository
 {
+    /// <summary>The audit log's action for a revocation. Its entry keeps the name after the row is deleted.</summary>
+    internal const string RevokeAction = "key.revoke";
+
     private const int NameMax = 200;
     private const int IdLength = 16;
     private static readonly TimeSpan OverlapMax = TimeSpan.FromDays(90);
@@ -49,7 +52,7 @@ public sealed class KeyRepository
                 if (await FindAsync(change, tenant, key) is not { } row) return ManagementError.NotFound("API key");
                 if (row.IsRemoved) return ToView(row);
                 (row.RevokedAt, row.IsRemoved) = (change.Now, true);
-                change.Audit("key.revoke", $"key/{row.Id}", row.Scopes.ToString(), null, tenant);
+                change.Audit(RevokeAction, $"key/{row.Id}", $"{row.Name}: {row.Scopes}", null, tenant);
                 return ToView(row);
             },
             cancellationToken);
