@@ -79,9 +79,12 @@ public static class WebhookKeys
     public static ObjectKey GetBrokenKey(ObjectKey key) =>
         ObjectKey.Parse(Broken + Hash(key.ToString()));
 
+    /// <summary>Returns the key prefix of a tenant's endpoint states. The rest of a key is the name.</summary>
+    public static string GetEndpointsPrefix(string tenant) => $"{Endpoints}{JobKeys.EncodeTenant(tenant)}/";
+
     /// <summary>Returns the key of an endpoint's <see cref="EndpointState"/>.</summary>
     public static ObjectKey GetEndpointKey(string tenant, string name) =>
-        ObjectKey.Parse($"{Endpoints}{JobKeys.EncodeTenant(tenant)}/{name}");
+        ObjectKey.Parse(GetEndpointsPrefix(tenant) + name);
 
     private static string Hash(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

@@ -58,6 +58,8 @@ public sealed class TenantIsolationTests
         new("GET", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Delivery, IsOwned: true),
         new("HEAD", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Delivery, IsOwned: true),
         new("POST", "/v1/webhooks/deliveries/{id}", KeyScopes.Jobs, Replay, IsOwned: true),
+        new("GET", "/v1/webhooks/disabled-endpoints", KeyScopes.Jobs, _ => "/v1/webhooks/disabled-endpoints"),
+        new("HEAD", "/v1/webhooks/disabled-endpoints", KeyScopes.Jobs, _ => "/v1/webhooks/disabled-endpoints"),
         new("GET", "/v1/originals", KeyScopes.OriginalsRead, _ => "/v1/originals"),
         new("HEAD", "/v1/originals", KeyScopes.OriginalsRead, _ => "/v1/originals"),
         new("GET", AnyOriginal, KeyScopes.OriginalsRead, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),

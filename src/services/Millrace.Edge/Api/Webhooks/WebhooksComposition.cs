@@ -24,7 +24,7 @@ public static class WebhooksComposition
     public static IServiceCollection AddEdgeWebhooks(this IServiceCollection services)
     {
         services.TryAddSingleton<WebhookObjects>();
-        services.AddSingleton<DeliveryEndpoint>();
+        services.AddSingleton<DeliveryEndpoint>().AddSingleton<DisabledEndpoints>();
         services.Configure<OpenApiOptions>("v1", options => options.AddDocumentTransformer((document, _, _) =>
         {
             WebhookPayloadDescription.AddTo(document);
@@ -53,6 +53,12 @@ public static class WebhooksComposition
         group.Map("GET HEAD", one, ForOne("getDelivery", "Get a delivery and its attempts", 200), deliveries.GetAsync);
         var replay = ForOne("replayDelivery", "Resend a message with the same webhook-id", 202);
         group.Map("POST", one, replay with { Path = one + ":replay" }, deliveries.ReplayAsync);
+        group.Map("GET HEAD", DisabledEndpoints.Path, new(
+            "listDisabledEndpoints", "List the endpoints that get no messages until a replay succeeds",
+            new Response(200, "The disabled endpoints.", typeof(DisabledEndpointsDto)))
+        {
+            Problems = ProblemKinds.WithStatus(503),
+        }, services.GetRequiredService<DisabledEndpoints>().ListAsync);
     }
 
     private static Operation ForOne(string name, string summary, int status) =>
