@@ -38,15 +38,18 @@ public sealed class ConsoleServer : IAsyncDisposable
     public string Log => _process.Errors;
 
     /// <summary>Starts <c>millrace serve</c> with a new data directory.</summary>
-    public static Task<ConsoleServer> ServeAsync(params string[] arguments)
+    public static Task<ConsoleServer> ServeAsync(params string[] arguments) => ServeAsync(
+        arguments,
+        ("WebConsole__RecheckInterval", "00:00:01"), ("Proxies__Trusted__0", "127.0.0.1"),
+        ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"),
+        ("Limits__AllowVideo", "true"), ("Management__Store__BudgetInterval", "00:00:01"),
+        ("Metering__BatchInterval", "00:00:01"), ("Webhooks__Sender__LookInterval", "00:00:00.500"));
+
+    /// <summary>Starts <c>millrace serve</c> with a new data directory, and with only the given settings.</summary>
+    public static Task<ConsoleServer> ServeAsync(string[] arguments, params (string Name, string Value)[] environment)
     {
         var data = new TemporaryDirectory();
-        var process = MillraceProcess.Start(
-            MillraceProcess.ServeArguments(data.Path, arguments),
-            ("WebConsole__RecheckInterval", "00:00:01"), ("Proxies__Trusted__0", "127.0.0.1"),
-            ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"),
-            ("Limits__AllowVideo", "true"), ("Management__Store__BudgetInterval", "00:00:01"),
-            ("Metering__BatchInterval", "00:00:01"), ("Webhooks__Sender__LookInterval", "00:00:00.500"));
+        var process = MillraceProcess.Start(MillraceProcess.ServeArguments(data.Path, arguments), environment);
         return new ConsoleServer(process, data.Path, data).WaitUntilReadyAsync();
     }
 

@@ -1,4 +1,5 @@
 using Millrace.Core.Identity;
+using Millrace.Core.Outbound;
 
 namespace Millrace.WebConsole;
 
@@ -19,6 +20,9 @@ public sealed record ConsoleEnvironment
 
     /// <summary>Whether the crop of an image URL refers to the image before it is turned.</summary>
     public bool CropsBeforeRotation { get; init; }
+
+    /// <summary>The URLs that this process may request for tenants, or null if other processes request them.</summary>
+    public OutboundRules? Outbound { get; init; }
 
     /// <summary>A file with a secret that all replicas share. The cookie key is derived from it.</summary>
     public required string SecretPath { get; init; }

@@ -113,6 +113,7 @@ public sealed class OriginalPageTests(ConsoleFixture console)
         await using var tab = await shop.OpenAsync("originals/file?path=a.jpg");
         var page = tab.Page;
         await page.Button("Set focal point").ClickAsync();
+        await page.GetByLabel("Focal point").PressAsync("ArrowRight");
         await shop.UploadAsync("a.jpg", OtherPhoto);
 
         await page.Button("Save").ClickAsync();

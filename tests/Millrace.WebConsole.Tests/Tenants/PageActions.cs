@@ -31,6 +31,15 @@ internal static class PageActions
         return secrets;
     }
 
+    /// <summary>Asserts that the only message is an error that names its subject, and closes it.</summary>
+    public static async Task DismissErrorAsync(this IPage page, string subject)
+    {
+        await Assertions.Expect(page.Locator(".toasts .toast")).ToContainClassAsync("toast-error");
+        await Assertions.Expect(page.Locator(".toasts .toast")).ToContainTextAsync(subject);
+        await page.Locator(".toasts button").ClickAsync();
+        await Assertions.Expect(page.Locator(".toasts .toast")).ToHaveCountAsync(0);
+    }
+
     /// <summary>Opens a page through the menu, which is faster than loading the console again.</summary>
     public static async Task OpenFromMenuAsync(this IPage page, string path)
     {

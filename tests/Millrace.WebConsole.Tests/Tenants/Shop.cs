@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Millrace.Client;
 using Millrace.Testing;
 
@@ -34,5 +36,37 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
     public async Task<string[]> ListAsync() =>
         await Originals.ListAsync(cancellationToken: Cancel).Select(original => original.Path).ToArrayAsync(Cancel);
 
+    public Task<JsonNode> GetAsync(string path) => SendAsync(HttpMethod.Get, path, null);
+
+    public Task<JsonNode> PutAsync(string path, object body) => SendAsync(HttpMethod.Put, path, body);
+
+    public Task<JsonNode> PostAsync(string path, object? body) => SendAsync(HttpMethod.Post, path, body);
+
+    /// <summary>Signs a URL with a new pair, and waits until the edge serves it.</summary>
+    public async Task<string> SignAsync(object request)
+    {
+        await PostAsync("v1/account/signing-pairs", null);
+        var url = (string)(await PostAsync("v1/account/urls:sign", request))["url"]!;
+        await Wait.UntilAsync(
+            async () =>
+            {
+                using var response = await _http.GetAsync(new Uri(url), Cancel);
+                return response.IsSuccessStatusCode;
+            },
+            "the edge serves " + url);
+        return url;
+    }
+
     public void Dispose() => _http.Dispose();
+
+    private async Task<JsonNode> SendAsync(HttpMethod method, string path, object? body)
+    {
+        using var client = CreateClient();
+        using var request = new HttpRequestMessage(method, path);
+        request.Content = body is null ? null : JsonContent.Create(body);
+        using var response = await client.SendAsync(request, Cancel);
+        var text = await response.Content.ReadAsStringAsync(Cancel);
+        Assert.True(response.IsSuccessStatusCode, $"{method} {path}: {text}");
+        return JsonNode.Parse(text)!;
+    }
 }

@@ -38,4 +38,34 @@ public sealed class SiteTests(ConsoleFixture console)
             await tab.ScreenshotAsync("site-" + name);
         }
     }
+
+    [Fact]
+    public async Task Site_WithDefaultSettings_SeesNoPrices_ButTheLimitsAndPresetsOfItsServer()
+    {
+        await using var server = await ConsoleServer.ServeAsync(
+            ["--kernels", "1"], ("Pictures__Site", "first"), ("Pictures__Url__Presets__0", "thumb=w:300"));
+        string[] scopes = ["account"];
+        var key = await server.AdminAsync(HttpMethod.Post, "admin/v1/tenants/first/keys", new { name = "a", scopes });
+        await using var tab = await console.OpenAsync(server, (string)key!["key"]!, "usage");
+        var page = tab.Page;
+
+        await page.GetByTestId("usage-results").WaitForAsync();
+        await Expect(page.Locator("[href=plan], [href=invoices], [data-testid=usage-cost]")).ToHaveCountAsync(0);
+        await tab.ScreenshotAsync("site-usage");
+
+        await page.OpenFromMenuAsync("sources");
+        await page.Field("Origin").FillAsync("http://*.example.com");
+        await page.Button("Add source").ClickAsync();
+        await page.DismissErrorAsync("http://*.example.com");
+        await page.OpenFromMenuAsync("webhooks");
+        await page.Field("Endpoint name").FillAsync("app");
+        await page.Field("Endpoint URL").FillAsync("http://example.com/hook");
+        await page.Button("Save endpoint").ClickAsync();
+        await page.DismissErrorAsync("http://example.com/hook");
+
+        await page.OpenFromMenuAsync("presets");
+        await Expect(page.Locator("tbody")).ToContainTextAsync("w:300");
+        await Expect(page.Button("Delete thumb")).ToHaveCountAsync(0);
+        await tab.ScreenshotAsync("site-presets");
+    }
 }

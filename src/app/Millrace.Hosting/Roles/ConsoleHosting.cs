@@ -10,6 +10,7 @@ using Millrace.Hosting.Imgproxy;
 using Millrace.Management;
 using Millrace.Management.Operators;
 using Millrace.Management.Store;
+using Millrace.Outbound;
 using Millrace.Web;
 using Millrace.WebConsole;
 using Millrace.WebConsole.Api;
@@ -75,7 +76,11 @@ internal static class ConsoleHosting
     /// <param name="management">The services of its management application, or null if it has no API keys.</param>
     public static ConsoleEnvironment DescribeServer(
         IServiceProvider edge, IServiceProvider? management, string operatorSecretPath) => management is not null
-        ? DescribeManagement(management) with { Edge = GetListener(edge) }
+        ? DescribeManagement(management) with
+        {
+            Edge = GetListener(edge),
+            Outbound = edge.GetRequiredService<IOptions<OutboundOptions>>().Value.ToRules(),
+        }
         : new()
         {
             IsOpen = true,

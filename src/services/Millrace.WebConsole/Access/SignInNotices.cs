@@ -14,6 +14,8 @@ internal static class SignInNotices
     public static string? GetText(string? code) => code switch
     {
         SiteMap.EndedNotice => "Your session has ended because it expired or its credential is no longer valid.",
+        SiteMap.SuspendedNotice => "Your account is suspended. Its data has not been deleted. Contact the operator of "
+            + "this service.",
         ProviderFailed => "Single sign-on failed. Try again. The server's log has the reason.",
         RoleMissing => "Your account has no Millrace role, or its token is not valid for Millrace. Ask an owner to "
             + "check your roles and the Management:Oidc settings.",

@@ -12,12 +12,17 @@ public sealed partial class SigningPairsView
     private Task<IReadOnlyList<PairForm>> LoadAsync(CancellationToken token) =>
         Session.Management.ListAsync<PairForm>(PairsPath, token);
 
-    private async Task CreateAsync() => await RunAsync(async () =>
+    private async Task CreateAsync()
+    {
+        if (!IsBusy) await RunAsync(IssueAsync);
+    }
+
+    private async Task IssueAsync()
     {
         var pair = await Session.Management.PostAsync<NewPairForm>(PairsPath, null, Closing);
         await ShowSecretAsync("Your new signing pair", ("Signing key", pair.Key), ("Salt", pair.Salt));
         await _pairs.ReloadAsync();
-    });
+    }
 
     private async Task DeleteAsync(string id)
     {

@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Components;
 using Millrace.WebConsole.Widgets;
+using MudBlazor;
 
 namespace Millrace.WebConsole.Account;
 
@@ -9,6 +11,8 @@ public sealed partial class SourcesView
     private string _text = "";
     private bool _isInvalid;
 
+    [Inject] private ConsoleEnvironment Environment { get; set; } = null!;
+
     private Task<SourcesForm> LoadAsync(CancellationToken token) =>
         Session.Management.GetAsync<SourcesForm>($"{TenantPath}/sources", token);
 
@@ -16,20 +20,27 @@ public sealed partial class SourcesView
     {
         var origin = AllowedOrigin.Parse(_text);
         _isInvalid = origin is null;
-        if (origin is not null && await SaveAsync(sources => sources.Union([origin]), "The source was added."))
+        if (origin is null) return;
+        await RunAsync(async () =>
+        {
+            var caveat = Environment.CheckOutbound(origin.Describe());
+            await SaveAsync(sources => sources.Union([origin]));
+            Snackbar.Add("The source was added." + caveat, Severity.Success);
             _text = "";
+        });
     }
 
     private async Task RemoveAsync(string origin)
     {
-        if (await ConfirmAsync("Remove this source?", $"URLs of images on {origin} will stop working.", "Remove"))
-            await SaveAsync(sources => sources.Where(each => each.Describe() != origin), "The source was removed.");
+        if (!await ConfirmAsync("Remove this source?", $"URLs of images on {origin} will stop working.", "Remove"))
+            return;
+        await RunAsync(
+            () => SaveAsync(sources => sources.Where(each => each.Describe() != origin)), "The source was removed.");
     }
 
-    private Task<bool> SaveAsync(Func<IEnumerable<SourceForm>, IEnumerable<SourceForm>> change, string success) =>
-        RunAsync(async () =>
-        {
-            await UpdateAsync<SourcesForm>("sources", list => new() { Sources = [.. change(list.Sources)] });
-            await _sources.ReloadAsync();
-        }, success);
+    private async Task SaveAsync(Func<IEnumerable<SourceForm>, IEnumerable<SourceForm>> change)
+    {
+        await UpdateAsync<SourcesForm>("sources", list => new() { Sources = [.. change(list.Sources)] });
+        await _sources.ReloadAsync();
+    }
 }

@@ -78,7 +78,8 @@ public sealed class ApiConnection
         catch (MillraceException exception)
         {
             if (exception.StatusCode == System.Net.HttpStatusCode.Unauthorized) _onRejected?.Invoke();
-            throw new ApiException((int)exception.StatusCode, exception.Code, exception.Message, exception);
+            var message = exception.Problem?.ForPeople().ToString() ?? exception.Message;
+            throw new ApiException((int)exception.StatusCode, exception.Code, message, exception);
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException
             && !cancellationToken.IsCancellationRequested)

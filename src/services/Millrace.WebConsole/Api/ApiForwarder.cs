@@ -1,8 +1,11 @@
 using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
+using Millrace.Client;
 
 namespace Millrace.WebConsole.Api;
 
@@ -83,14 +86,15 @@ internal sealed class ApiForwarder(
             if (!IsApiOrImage(path, response)) throw new ApiException(404, null, "The URL did not return an image.");
             CopyHeaders(response, context.Response);
             adjust?.Invoke(context.Response);
-            await response.Content.CopyToAsync(context.Response.Body, either.Token);
+            await CopyBodyAsync(response.Content, context, either.Token);
         }
         catch (ApiException exception)
         {
             var status = exception.IsUnavailable ? StatusCodes.Status502BadGateway : exception.Status;
             await Results.Problem(exception.Message, statusCode: status).ExecuteAsync(context);
         }
-        catch (Exception failure) when (failure is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception failure)
+            when (failure is HttpRequestException or IOException or JsonException or OperationCanceledException)
         {
             context.Abort();
         }
@@ -165,6 +169,21 @@ internal sealed class ApiForwarder(
             request.Content.Headers.TryAddWithoutValidation("Content-Type", type);
         // Without this, the edge's rejection of an oversized upload would be lost when it closes the connection.
         request.Headers.ExpectContinue = true;
+    }
+
+    // Scripts show an error on the page, and the browser shows that of a failed download.
+    private static async Task CopyBodyAsync(HttpContent body, HttpContext context, CancellationToken cancellationToken)
+    {
+        var isProblem = body.Headers.ContentType?.MediaType == "application/problem+json";
+        if (!isProblem || HttpMethods.IsHead(context.Request.Method))
+        {
+            await body.CopyToAsync(context.Response.Body, cancellationToken);
+            return;
+        }
+        var problem = await body.ReadFromJsonAsync<Problem>(cancellationToken);
+        var text = JsonSerializer.SerializeToUtf8Bytes(problem?.ForPeople(), ApiResponse.JsonOptions);
+        context.Response.ContentLength = text.Length;
+        await context.Response.Body.WriteAsync(text, cancellationToken);
     }
 
     private static void CopyHeaders(HttpResponseMessage from, HttpResponse to)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 
 namespace Millrace.WebConsole.Api;
 
@@ -56,10 +57,12 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
             return user with { Operator = new(admin.Name, role, admin.DisplayName), PublicUrl = admin.PublicUrl };
         }
         var own = await api.GetAsync<KeyIdentity>("v1/account/whoami", cancellationToken);
-        var tenant = new TenantUser(own.Tenant, own.Name, own.Key, own.Scopes, IsSite: own.Site == true);
-        return own.Scopes.Contains("account")
-            ? user with { Tenant = tenant, PublicUrl = own.PublicUrl }
-            : throw new ApiException(403, "scope-missing", "The console requires a key with the 'account' scope.");
+        if (!own.Scopes.Contains("account"))
+            throw new ApiException(403, "scope-missing", "The console requires a key with the 'account' scope.");
+        var isSite = own.Site == true;
+        var isFreeSite = isSite && (await api.GetAsync<Account>("v1/account", cancellationToken)).IsFree;
+        var tenant = new TenantUser(own.Tenant, own.Name, own.Key, own.Scopes, isSite, isFreeSite);
+        return user with { Tenant = tenant, PublicUrl = own.PublicUrl };
     }
 
     /// <summary>Returns the visitor with the current identity of its credential.</summary>
@@ -80,4 +83,11 @@ internal sealed class ApiGateway(ConsoleEnvironment environment, ApiTransport tr
             return environment.Edge ?? environment.Account;
         return path.StartsWith("v1/", StringComparison.Ordinal) ? environment.Account : environment.Admin;
     }
+
+    private sealed record Account(Prices? Prices)
+    {
+        public bool IsFree => Prices is { MonthlyMicros: 0, Charges.Count: 0 };
+    }
+
+    private sealed record Prices(long MonthlyMicros, JsonArray Charges);
 }

@@ -36,6 +36,9 @@ public sealed class ConsoleSession
 
     public OperatorUser? Operator => _visitor.User?.Operator;
 
+    /// <summary>Whether the session has ended because its tenant is suspended.</summary>
+    internal bool IsSuspended { get; private set; }
+
     /// <summary>The public URL of the image API without a trailing slash, or null if no region is known.</summary>
     public string? PublicUrl => _gateway.GetPublicUrl(_visitor);
 
@@ -74,6 +77,7 @@ public sealed class ConsoleSession
         catch (ApiException exception)
         {
             // An outage does not end the session. The pages report it, and the API still checks every call.
+            IsSuspended = exception.Code == "tenant-suspended";
             if (exception.Status is 401 or 403) End();
         }
     }

@@ -30,8 +30,9 @@ internal sealed record ConsoleUser(
 
 /// <summary>The tenant and the API key of a session.</summary>
 /// <param name="IsSite">Whether the server's own URLs belong to the tenant.</param>
+/// <param name="IsFreeSite">Whether the tenant is the site, and its plan has no prices.</param>
 public sealed record TenantUser(
-    string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes, bool IsSite = false);
+    string Id, string Name, string? KeyId, IReadOnlyList<string> Scopes, bool IsSite = false, bool IsFreeSite = false);
 
 /// <summary>The operator of a session.</summary>
 public sealed record OperatorUser(string Name, OperatorRole Role, string? DisplayName = null);

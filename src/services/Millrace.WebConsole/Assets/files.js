@@ -8,6 +8,12 @@ import { enqueue, reject } from "./uploads.js";
 // Operating systems put these into folders without the user's knowledge.
 const systemFile = /(^|\/)(\.[^/]*|thumbs\.db|desktop\.ini|__MACOSX)(\/|$)/i;
 
+// Photo editors store their settings for an image in these files. "millrace originals import" skips the same ones.
+const sidecar = /\.(xmp|aae|pp3|dop)$/i;
+
+/** @param {string} path */
+const isIgnored = (path) => systemFile.test(path) || sidecar.test(path);
+
 const findZone = () => /** @type {HTMLElement | null} */ (document.querySelector(".drop-zone"));
 
 /**
@@ -31,7 +37,7 @@ function receive(zone, files, folder) {
     if (files[0]) report(zone, `${hold(files[0].file)} ${files[0].file.name}`);
     return;
   }
-  const wanted = files.filter(({ path }) => !path.includes("/") || !systemFile.test(path));
+  const wanted = files.filter(({ path }) => !path.includes("/") || !isIgnored(path));
   enqueue(wanted.map(({ path, file }) => ({ path: folder + path, file })));
 }
 
@@ -76,7 +82,7 @@ async function drop(zone, dropped) {
     if (entry?.isDirectory) await collect(entry, files, folder ?? "");
     else if (file) files.push({ path: file.name, file });
   }
-  receive(zone, folder === undefined ? files.filter(({ path }) => !systemFile.test(path)) : files, folder);
+  receive(zone, folder === undefined ? files.filter(({ path }) => !isIgnored(path)) : files, folder);
 }
 
 /** @param {DragEvent} event */

@@ -34,16 +34,17 @@ export function arrive(hasMoved) {
   const position = isReturning ? positions.get(location.href) : undefined;
   isReturning = false;
   if (!library || (!position && (!hasMoved || document.activeElement?.closest(".library-tools")))) return;
+  const isUndoFocused = !hasMoved && document.activeElement?.closest(".undo");
   const entries = [...library.querySelectorAll(".folder, .tile")];
   const opened = entries.find((entry) => entry.getAttribute("title") === position?.path);
   const next = opened ?? entries[0] ?? library.querySelector("[aria-current]");
   if (position) scrollTo(0, position.top);
   else if (library.getBoundingClientRect().top < 0) library.scrollIntoView();
-  if (next instanceof HTMLElement) next.focus({ preventScroll: true });
+  if (!isUndoFocused && next instanceof HTMLElement) next.focus({ preventScroll: true });
 }
 
-/** Moves the focus to Undo or to the entries if a change has removed the focused button. */
+/** Moves the focus to the entries if a change has removed the focused button. */
 export function recoverFocus() {
-  const next = document.querySelector("[data-testid=undo] button:enabled, .library .folder, .library .tile");
+  const next = document.querySelector(".library .folder, .library .tile");
   if (document.activeElement === document.body && next instanceof HTMLElement) next.focus({ preventScroll: true });
 }

@@ -95,7 +95,7 @@ export function store(url) {
 }
 
 /**
- * Stores a file in place of an original, unless that original has changed.
+ * Stores a file in place of an original, unless that original has changed. The value is the hash of the file.
  * @param {string} url It is also the idempotency key, so a repeated call does not conflict with the first one.
  * @param {string} path The original's path in the API.
  * @param {string} etag
@@ -104,7 +104,7 @@ export function replace(url, path, etag) {
   const headers = { "Content-Type": "application/octet-stream", "Idempotency-Key": url, "If-Match": etag };
   return toOutcome(async () => {
     try {
-      return (await getJson(path, { method: "PUT", body: blobs.get(url), headers })).etag;
+      return (await getJson(path, { method: "PUT", body: blobs.get(url), headers })).sha256;
     } catch (error) {
       if (!(error instanceof ApiError && error.status === 412)) throw error;
       throw new Error("The original was replaced or deleted in the meantime.", { cause: error });

@@ -31,6 +31,14 @@
   tabs.postMessage(session);
   addEventListener("submit", event => event.target.matches("[data-sign-out]") && tabs.postMessage(null));
 
+  // The second click of a double click would repeat the action, or hit what the first click has opened.
+  addEventListener("click", event => {
+    if (event.detail < 2 || !event.target.closest(".mud-button-root, .mud-overlay")) return;
+    if (event.target.closest(".cursor-pager")) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+  }, { capture: true });
+
   addEventListener("click", event => {
     if (event.target.closest("[data-reload]")) location.reload();
     const button = event.target.closest("[data-copy]");

@@ -1,5 +1,9 @@
 using System.Net.Http.Json;
+using Microsoft.AspNetCore.Components;
+using Millrace.WebConsole.Account;
+using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
+using MudBlazor;
 
 namespace Millrace.WebConsole.Jobs;
 
@@ -10,29 +14,87 @@ public sealed partial class EndpointsView
         ["job.succeeded", "job.partial", "job.failed", "job.cancelled", "budget.warning", "budget.exceeded"];
 
     private Remote<IReadOnlyList<EndpointForm>> _endpoints = null!;
+    private TextInput _urlField = null!;
+    private IReadOnlyList<EndpointForm> _stored = [];
+    private IReadOnlyList<DisabledEndpoint> _disabled = [];
+    private string? _stateError;
     private string _name = "";
-    private string _url = "";
-    private IReadOnlyCollection<string> _types = [];
+
+    // What the user has changed. Null means that the value of the endpoint with this name stays.
+    private string? _url;
+    private IReadOnlyCollection<string>? _types;
+
+    [Inject] private ConsoleEnvironment Environment { get; set; } = null!;
+
+    private EndpointForm? Edited => _stored.FirstOrDefault(each => each.Name == _name.Trim());
+
+    private string Url => _url ?? Edited?.Url ?? "";
+
+    private IReadOnlyCollection<string> Types => _types ?? Edited?.Types ?? [];
+
+    private static string Describe(IEnumerable<string> types) => string.Join(", ", types.DefaultIfEmpty("All jobs"));
 
     private string GetPath(string name) => $"{TenantPath}/endpoints/{Uri.EscapeDataString(name)}";
 
-    private Task<IReadOnlyList<EndpointForm>> LoadAsync(CancellationToken token) =>
-        Session.Management.ListAsync<EndpointForm>($"{TenantPath}/endpoints", token);
-
-    private async Task SaveAsync(IReadOnlyList<EndpointForm> endpoints)
+    // A field also reports the value that it was given, which is no change by the user.
+    private void SetUrl(string? url)
     {
-        var (name, url) = (_name.Trim(), _url.Trim());
-        var warning = $"Notifications for {name} will be sent to {url}. The secret stays the same.";
-        var exists = endpoints.Any(each => each.Name == name);
-        if (exists && !await ConfirmAsync("Replace this endpoint?", warning, "Replace")) return;
-        await RunAsync(async () =>
-        {
-            using var body = JsonContent.Create(new { Url = url, Types = _types });
-            var response = await Session.Management.SendAsync(HttpMethod.Put, GetPath(name), body, Closing);
-            (_name, _url, _types) = ("", "", []);
-            await ShowAsync(response.Read<EndpointForm>());
-        });
+        if ((url ?? "") != Url) _url = url ?? "";
     }
+
+    private void SetTypes(IReadOnlyCollection<string> types)
+    {
+        if (!types.ToHashSet().SetEquals(Types)) _types = [.. types];
+    }
+
+    private async Task<IReadOnlyList<EndpointForm>> LoadAsync(CancellationToken token)
+    {
+        _stored = await Session.Management.ListAsync<EndpointForm>($"{TenantPath}/endpoints", token);
+        if (_stored.Count > 0 && Session.HasScope("jobs")) await LoadStatesAsync(token);
+        return _stored;
+    }
+
+    // Endpoints can be edited while the image API is unavailable.
+    private async Task LoadStatesAsync(CancellationToken token)
+    {
+        try
+        {
+            var list = await Session.Edge.GetAsync<DisabledEndpointsDto>("v1/webhooks/disabled-endpoints", token);
+            (_disabled, _stateError) = (list.Endpoints, null);
+        }
+        catch (ApiException error)
+        {
+            (_disabled, _stateError) = ([], error.Message);
+        }
+    }
+
+    private async Task EditAsync(EndpointForm endpoint)
+    {
+        (_name, _url, _types) = (endpoint.Name, null, null);
+        await _urlField.FocusAsync();
+    }
+
+    private Task<bool> SaveAsync() => RunAsync(async () =>
+    {
+        var shown = Edited;
+        await LoadAsync(Closing);
+        var stored = Edited ?? shown;
+        var url = _url?.Trim() ?? stored!.Url;
+        var types = _types ?? stored?.Types ?? [];
+        var caveat = Environment.CheckOutbound(url);
+        if (Edited is { } current && !await ConfirmReplacementAsync(current, url, types)) return;
+
+        using var body = JsonContent.Create(new { url, types });
+        var response = await Session.Management.SendAsync(HttpMethod.Put, GetPath(_name.Trim()), body, Closing);
+        (_name, _url, _types) = ("", null, null);
+        Snackbar.Add("The endpoint was saved." + caveat, Severity.Success);
+        await ShowAsync(response.Read<EndpointForm>());
+    });
+
+    private Task<bool> ConfirmReplacementAsync(EndpointForm current, string url, IEnumerable<string> types) =>
+        ConfirmAsync(
+            "Replace this endpoint?", $"The secret of {current.Name} stays the same.", "Replace",
+            new ValueChange("URL", current.Url, url), new("Events", Describe(current.Types), Describe(types)));
 
     private async Task RotateAsync(EndpointForm endpoint)
     {

@@ -1,4 +1,5 @@
 using Millrace.Client;
+using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Jobs;
@@ -15,5 +16,5 @@ public sealed record JobImage(
 {
     public string? Describe() => Bytes is { } bytes
         ? $"{Format.ImageFormat(Type!)} · {Width} × {Height} · {Format.Bytes(bytes)}"
-        : Problem?.ToString();
+        : Problem?.ForPeople().ToString();
 }

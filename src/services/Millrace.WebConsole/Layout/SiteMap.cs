@@ -16,6 +16,7 @@ internal static class SiteMap
     public const string SignInPath = "/sign-in";
     public const string SignOutPath = "/sign-out";
     public const string EndedNotice = "ended";
+    public const string SuspendedNotice = "suspended";
 
     private const string OperatorRoot = "operator";
 
@@ -32,8 +33,8 @@ internal static class SiteMap
         new("Activity", "Webhooks", "webhooks", Glyph.Webhook),
         new("Account", "API keys", "keys", Glyph.Key),
         new("Account", "URL signing", "signing", Glyph.VerifiedUser),
-        new("Account", "Plan", "plan", Glyph.Sell),
-        new("Account", "Invoices", "invoices", Glyph.ReceiptLong),
+        new("Account", "Plan", "plan", Glyph.Sell) { NeedsPrices = true },
+        new("Account", "Invoices", "invoices", Glyph.ReceiptLong) { NeedsPrices = true },
         new("Operations", "Overview", "operator", Glyph.MonitorHeart, WorksOpen: true),
         new("Operations", "Quarantine", "operator/quarantine", Glyph.GppMaybe, WorksOpen: true),
         new("Operations", "Audit log", "operator/audit", Glyph.History),
@@ -88,6 +89,9 @@ internal static class SiteMap
     /// <param name="WorksOpen">Whether the page exists on a server without API keys.</param>
     internal sealed record MenuEntry(string Group, string Title, string Path, string Icon, bool WorksOpen = false)
     {
+        /// <summary>Whether the menu omits the page for a site that pays nothing.</summary>
+        public bool NeedsPrices { get; init; }
+
         public bool IsForOperators => Path.StartsWith(OperatorRoot, StringComparison.Ordinal);
     }
 }

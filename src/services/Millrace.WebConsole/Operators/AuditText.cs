@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Millrace.WebConsole.Widgets;
@@ -70,12 +71,21 @@ internal static partial class AuditText
             .. tenant.Groups[3].Success ? Flatten("override", JsonNode.Parse(tenant.Groups[3].Value)) : [],
             .. tenant.Groups[4].Success ? [("regions", tenant.Groups[4].Value)] : Array.Empty<(string, string)>(),
         ],
-        "plan.create" or "plan.change" => Flatten("", JsonNode.Parse(text)),
+        "plan.create" or "plan.change" => SplitPlan(JsonNode.Parse(text)!),
         "key.create" or "key.revoke" => [("scopes", text.Split(": ")[^1].ToLowerInvariant())],
         "key.rotate" when DateTimeOffset.TryParse(text.Split(' ')[^1], CultureInfo.InvariantCulture, out var end) =>
             [("valid until", Format.Time(end))],
         _ => [("", text)],
     };
+
+    // The log has the database's names of the units, such as StandardResults.
+    private static IEnumerable<(string, string)> SplitPlan(JsonNode plan)
+    {
+        foreach (var charge in plan["charges"]?.AsArray() ?? [])
+            charge!["unit"] = WordStart().Replace($"{charge["unit"]}", "-").ToLowerInvariant();
+        var prices = plan.Deserialize<PlanTerms>(JsonSerializerOptions.Web)!.DescribePrices();
+        return prices.Concat(Flatten("", plan["limits"]));
+    }
 
     private static IEnumerable<(string, string)> Flatten(string name, JsonNode? value) => value switch
     {
@@ -84,8 +94,6 @@ internal static partial class AuditText
             field => Flatten($"{name} {WordStart().Replace(field.Key, " ").ToLowerInvariant()}".Trim(), field.Value)),
         JsonArray items when items.All(item => item is JsonValue) => [(name, string.Join(", ", items))],
         JsonArray items => items.SelectMany((item, index) => Flatten($"{name} {index + 1}", item)),
-        _ when name.EndsWith(" micros", StringComparison.Ordinal) =>
-            [(name[..^" micros".Length], Format.Money((decimal)value / PlanTerms.Micros, "").TrimEnd())],
         _ => [(name, value.ToString())],
     };
 

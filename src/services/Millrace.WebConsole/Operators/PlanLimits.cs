@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text.Json.Serialization;
+using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Operators;
 
@@ -46,6 +48,19 @@ public sealed class PlanLimits
 
     [JsonIgnore]
     public decimal? StoredGigabytes { get => StoredBytesMax / Giga; set => StoredBytesMax = (long?)(value * Giga); }
+
+    public IEnumerable<(string Name, string Value)> Describe() =>
+    [
+        ("Requests per second", StatusText.Rate((double)RequestsPerSecond)),
+        ("Burst", Format.Count(Burst)),
+        ("Concurrent conversions", Format.Count(InFlight)),
+        ("Unfinished jobs", Format.Count(JobsOpen)),
+        ("Image size", Format.Bytes(BytesMax)),
+        ("Image pixels", string.Create(CultureInfo.InvariantCulture, $"{Megapixels:#,0.##} megapixels")),
+        ("Job retention", Format.Duration(TimeSpan.FromSeconds(RetentionSeconds))),
+        ("Stored originals", StoredBytesMax is { } stored ? Format.Bytes(stored) : "No limit"),
+        ("Lanes", string.Join(", ", Lanes)),
+    ];
 
     public void SetLane(string lane, bool isAllowed) =>
         Lanes = [.. isAllowed ? Lanes.Union([lane]) : Lanes.Except([lane])];

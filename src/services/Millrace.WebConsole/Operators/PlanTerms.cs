@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Operators;
 
@@ -9,6 +10,8 @@ namespace Millrace.WebConsole.Operators;
 public class PlanTerms
 {
     internal const decimal Micros = 1_000_000;
+
+    private const string Free = "Free";
 
     public PlanLimits Limits { get; init; } = new();
 
@@ -25,10 +28,26 @@ public class PlanTerms
     public PlanTerms ToBody() => new()
     {
         Limits = Limits,
-        Currency = (Currency ?? "").Trim().ToUpperInvariant(),
+        Currency = Currency,
         MonthlyMicros = MonthlyMicros,
         Charges = Charges,
     };
+
+    /// <summary>Describes the monthly fee and each usage price.</summary>
+    public IEnumerable<(string Name, string Value)> DescribePrices() => Charges
+        .Select(charge => (charge.Label, charge.Describe(Currency)))
+        .Prepend(("Monthly fee", Format.Money(MonthlyFee, Currency)));
+
+    /// <summary>Lists the prices and then the limits that differ in other terms.</summary>
+    public List<ValueChange> Compare(PlanTerms other)
+    {
+        var before = DescribePrices().Concat(Limits.Describe()).ToDictionary();
+        var after = other.DescribePrices().Concat(other.Limits.Describe()).ToDictionary();
+        var names = other.DescribePrices().Select(price => price.Name).Union(before.Keys);
+        var all = names.Select(name => new ValueChange(
+            name, before.GetValueOrDefault(name, Free), after.GetValueOrDefault(name, Free)));
+        return [.. all.Where(change => change.Before != change.After)];
+    }
 }
 
 /// <summary>A plan or one of its versions.</summary>

@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Text;
+using Millrace.Client;
 using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
@@ -8,8 +8,7 @@ namespace Millrace.WebConsole.Originals;
 
 /// <summary>
 /// Finds, moves and deletes originals and whole folders. New paths are stored as NFC, and never beside an original
-/// whose path differs only in its Unicode form. Every method throws <see cref="ApiException"/> at the first failure,
-/// and the changes before it remain.
+/// whose path differs only in its Unicode form. Every method can throw <see cref="ApiException"/>.
 /// </summary>
 internal sealed class Library(ApiConnection edge, TimeProvider time, CancellationToken cancellationToken)
 {
@@ -42,8 +41,19 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
 
     /// <summary>Stores a copy. No original is replaced.</summary>
     /// <param name="source">An original, a temporary upload or a URL.</param>
-    public async Task<OriginalDto> CopyAsync(string source, string path) => await _requests.PostAsync<OriginalDto>(
-        "copy", new { source, path = (await FindAsync(path))?.Path ?? OriginalPath.Normalize(path) });
+    public async Task<OriginalDto> CopyAsync(string source, string path)
+    {
+        var target = (await FindAsync(path))?.Path ?? OriginalPath.Normalize(path);
+        try
+        {
+            return await _requests.PostAsync<OriginalDto>("copy", new { source, path = target });
+        }
+        catch (ApiException error) when (error.Code == Trash.PathInUse)
+        {
+            throw new ApiException(
+                error.Status, error.Code, $"Nothing was stored, because {target} exists. Choose another name.", error);
+        }
+    }
 
     /// <summary>Sets or removes a focal point, unless the file has been replaced since it was listed.</summary>
     public async Task SetFocalPointAsync(OriginalDto original, FocalPointDto? point)
@@ -61,61 +71,80 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         }
     }
 
-    /// <summary>Gives originals and folders new paths. A path in use fails only after the other moves.</summary>
+    /// <summary>Restores a replaced file, unless another one has replaced its successor.</summary>
+    /// <param name="successor">The hash of the file that has replaced the entry.</param>
+    public async Task<RestoreResult> UndoReplacementAsync(TrashEntryDto entry, string successor)
+    {
+        var current = await FindAsync(entry.Original.Path);
+        var isRestored = await Trash.TryRestoreAsync(entry, overwrite: current?.Sha256 == successor);
+        return isRestored ? new(1, []) : new(0, [new(entry.Id, entry.Original.Path, Trash.PathInUse)]);
+    }
+
+    /// <summary>Gives originals and folders new paths. A file that cannot move fails only after the others.</summary>
     public async Task MoveAsync(IEnumerable<(string From, string To)> moves)
     {
-        List<(string From, string To)> files = [];
-        foreach (var (from, to) in moves.Where(move => move.From != move.To))
-        {
-            if (OriginalPaths.IsBelow(to, from))
-                throw new ApiException(400, null, $"The folder {from} cannot be moved into itself.");
-            var paths = OriginalPaths.IsFolder(from)
-                ? await ListAllAsync(from).Select(original => original.Path).ToListAsync(cancellationToken)
-                : [from];
-            files.AddRange(paths.Select(path => (path, OriginalPath.Normalize(to + path[from.Length..]))));
-        }
+        var outcome = new BatchOutcome("move");
+        var files = await ListMovesAsync(moves, outcome);
 
         // The API rejects a move to the path of an existing original.
         var existing = (await FindSpellingsAsync(files.Select(file => file.To)))
             .Select(original => original.Path).ToLookup(OriginalPath.Normalize);
-        var skipped = new ConcurrentBag<string>();
-        files.RemoveAll(file => file.From == file.To);
-        await _requests.ForEachAsync(files, async file =>
+        await _requests.ForEachAsync(files, file => outcome.AttemptAsync(file.From, async () =>
         {
-            var target = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To;
-            if (!await TryMoveAsync(file.From, target)) skipped.Add(file.From);
-        });
-        if (!skipped.IsEmpty) throw CreateInUseError(files.Count - skipped.Count, skipped);
+            var path = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To;
+            await _requests.PostAsync<OriginalDto>("move", new { source = OriginalPaths.GetSource(file.From), path });
+            outcome.Add(1);
+        }));
+        if (outcome.IsComplete) return;
+        var moved = outcome.Changed > 0 ? $"Moved {Format.Count(outcome.Changed, "original")}. " : "";
+        throw new ApiException(409, null, moved + outcome.DescribeSkipped());
     }
 
-    public Task DeleteAsync(IEnumerable<string> paths) => _requests.ForEachAsync([.. paths], async path =>
+    /// <summary>Deletes originals and folders, and continues after one that cannot be deleted.</summary>
+    public async Task<BatchOutcome> DeleteAsync(IEnumerable<string> paths)
+    {
+        var outcome = new BatchOutcome("delete");
+        await _requests.ForEachAsync([.. paths], path => outcome.AttemptAsync(path, () => DeleteAsync(path, outcome)));
+        return outcome;
+    }
+
+    private async Task DeleteAsync(string path, BatchOutcome outcome)
     {
         if (!OriginalPaths.IsFolder(path))
         {
             await _requests.DeleteAsync(OriginalPaths.GetApiPath(path));
+            outcome.Add(1);
             return;
         }
+        var wasEmpty = true;
         for (var hasMore = true; hasMore;)
-            hasMore = (await _requests.PostAsync<OriginalDeletionDto>("delete-prefix", new { prefix = path })).More;
-    });
+        {
+            var step = await _requests.PostAsync<OriginalDeletionDto>("delete-prefix", new { prefix = path });
+            outcome.Add(step.Deleted);
+            wasEmpty &= step.Deleted == 0;
+            hasMore = step.More;
+        }
+        if (wasEmpty) outcome.Skip(path, BatchOutcome.Gone);
+    }
 
-    private static ApiException CreateInUseError(int moved, IEnumerable<string> skipped) => new(
-        412, null,
-        (moved > 0 ? $"Moved {Format.Count(moved, "original")}. " : "")
-        + $"Did not move {Format.Abbreviate([.. skipped.Order(StringComparer.Ordinal)])}, because the new name is in "
-        + "use. Rename or delete the other image.");
-
-    private async Task<bool> TryMoveAsync(string from, string path)
+    // Replaces each folder with its files.
+    private async Task<List<(string From, string To)>> ListMovesAsync(
+        IEnumerable<(string From, string To)> moves, BatchOutcome outcome)
     {
-        try
+        List<(string From, string To)> files = [];
+        foreach (var (from, to) in moves)
         {
-            await _requests.PostAsync<OriginalDto>("move", new { source = OriginalPaths.GetSource(from), path });
-            return true;
+            if (from != to && OriginalPaths.IsBelow(to, from))
+                throw new ApiException(400, null, $"The folder {from} cannot be moved into itself.");
+            var paths = OriginalPaths.IsFolder(from)
+                ? await ListAllAsync(from).Select(original => original.Path).ToListAsync(cancellationToken)
+                : [from];
+            var changed = paths.Select(path => (From: path, To: OriginalPath.Normalize(to + path[from.Length..])))
+                .Where(file => from != to && file.From != file.To).ToList();
+            if (changed.Count == 0) outcome.Skip(from, paths.Count == 0 ? BatchOutcome.Gone : "Its path is the same.");
+            files.AddRange(changed);
         }
-        catch (ApiException error) when (error.Code == "precondition-failed")
-        {
-            return false;
-        }
+        return files;
     }
 
     // Returns the originals whose NFC form is one of the paths. The forms of a path have its leading ASCII in common.

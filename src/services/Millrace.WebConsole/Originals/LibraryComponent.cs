@@ -27,7 +27,7 @@ public abstract class LibraryComponent : ConsoleComponent
         if (!await ConfirmAsync(title, text, "Delete")) return false;
         Undo.Last = null;
         if (keep > 0) await RunAsync(() => DeleteWithUndoAsync(subject, paths));
-        else await RunAsync(() => Library.DeleteAsync(paths), $"Deleted {subject}.");
+        else await RunAsync(() => DeleteForeverAsync(subject, paths));
         return true;
     }
 
@@ -44,8 +44,7 @@ public abstract class LibraryComponent : ConsoleComponent
             {
                 Trash.PathInUse => "Other images have these paths. To replace one, restore its entry in the trash.",
                 "storage-limit-exceeded" => "The plan's storage limit is reached. Delete other originals first.",
-                "trash-entry-evicted" or "trash-evictions-unrecorded" =>
-                    "The trash was full, and evicted the files early. They can only come from a backup.",
+                "trash-entry-evicted" => "The trash no longer has the files. They can only come from a backup.",
                 _ => $"The error is {group.Key}.",
             };
             Snackbar.Add($"Did not restore {DescribeSkipped([.. group])}. {advice}", Severity.Error);
@@ -63,16 +62,30 @@ public abstract class LibraryComponent : ConsoleComponent
             ? previous.DeletedAt.AddMilliseconds(1)
             : DateTimeOffset.UnixEpoch;
 
-        // A deletion that fails can still have affected some of the originals.
-        var isComplete = await RunAsync(() => Library.DeleteAsync(paths));
+        if (await DeleteAsync(subject, paths) is not { } summary) return;
         if ((await trash.ListAsync(new() { Since = since }, 1)).Entries is not [var newest])
         {
-            if (isComplete) Snackbar.Add($"Deleted {subject}. The trash has nothing to restore.", Severity.Success);
+            Snackbar.Add($"{summary} The trash has nothing to restore.", Severity.Success);
             return;
         }
+        List<TrashFilter> filters =
+            [.. paths.Select(path => new TrashFilter { Prefix = path, Since = since, Until = newest.DeletedAt })];
         Undo.Last = new(
-            isComplete ? $"Deleted {subject}." : "Some of the originals were deleted.",
-            [.. paths.Select(path => new TrashFilter { Prefix = path, Since = since, Until = newest.DeletedAt })],
-            newest.ExpiresAt - Time.GetElapsedTime(started));
+            summary, newest.ExpiresAt - Time.GetElapsedTime(started),
+            library => library.Trash.RestoreAllAsync(filters));
+    }
+
+    private async Task DeleteForeverAsync(string subject, IReadOnlyList<string> paths)
+    {
+        if (await DeleteAsync(subject, paths) is { } summary) Snackbar.Add(summary, Severity.Success);
+    }
+
+    // Shows what was not deleted. Returns a sentence about the rest, or null if nothing was deleted.
+    private async Task<string?> DeleteAsync(string subject, IReadOnlyList<string> paths)
+    {
+        var outcome = await Library.DeleteAsync(paths);
+        if (outcome.IsComplete) return $"Deleted {subject}.";
+        Snackbar.Add(outcome.DescribeSkipped(), Severity.Error);
+        return outcome.Changed == 0 ? null : $"Deleted {Format.Count(outcome.Changed, "original")}.";
     }
 }

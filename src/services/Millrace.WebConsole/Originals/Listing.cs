@@ -61,14 +61,11 @@ internal sealed partial record Listing(int Offset, OriginalPageDto Entries)
     // CompareOptions.NumericOrdering needs ICU, which the server does not load. A number sorts by its length first,
     // and "a.jpg" sorts before "a copy.jpg".
     private static string GetNaturalKey(string name) => Number().Replace(
-        Accent().Replace(OriginalPath.Decompose(name.TrimEnd('/')), "").ToLowerInvariant().Replace('.', '\0'),
+        OriginalPath.RemoveAccents(name.TrimEnd('/')).ToLowerInvariant().Replace('.', '\0'),
         number => number.Groups[1].Length.ToString("D4", CultureInfo.InvariantCulture) + number.Groups[1].Value);
 
     [GeneratedRegex("0*([0-9]+)")]
     private static partial Regex Number();
-
-    [GeneratedRegex(@"\p{IsCombiningDiacriticalMarks}")]
-    private static partial Regex Accent();
 }
 
 /// <param name="Original">The file, or null for a folder.</param>

@@ -81,12 +81,6 @@ public sealed partial class OriginalsPage
         if (await ConfirmAndDeleteAsync("Delete the selection?", subject, paths)) await RefreshAsync();
     }
 
-    private Task UndoAsync(Deletion deletion) => ChangeAsync(async () =>
-    {
-        Report(await Library.Trash.RestoreAllAsync(deletion.Filters));
-        Undo.Last = null;
-    });
-
     private static string Describe(IReadOnlyList<string> paths) => string.Join(" and ", paths.OrderBy(IsFolder)
         .GroupBy(IsFolder, path => $"“{GetName(path).TrimEnd('/')}”").Select(names => (names.Key, names.Count()) switch
         {
@@ -96,7 +90,7 @@ public sealed partial class OriginalsPage
         }));
 
     // A change that fails can still have affected some of the originals.
-    private async Task ChangeAsync(Func<Task> change, string? success = null)
+    private async Task ChangeAsync(Func<Task> change, string success)
     {
         await RunAsync(change, success);
         await RefreshAsync();

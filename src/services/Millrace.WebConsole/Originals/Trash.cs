@@ -89,18 +89,26 @@ internal sealed class Trash(LibraryRequests requests)
         return new(restored, [.. skipped.DistinctBy(entry => entry.Path)]);
     }
 
-    public Task DeleteAsync(TrashEntryDto entry) =>
-        requests.PostAsync<TrashDeletionDto>("empty-trash", new { entry.Id });
-
-    public async Task EmptyAsync(TrashFilter filter)
+    public async Task DeleteAsync(TrashEntryDto entry)
     {
-        string? cursor = null;
+        var deletion = await requests.PostAsync<TrashDeletionDto>("empty-trash", new { entry.Id });
+        if (deletion.Deleted > 0) return;
+        throw new ApiException(
+            404, null, $"Nothing was deleted, because {entry.Original.Path} was restored or deleted in the meantime.");
+    }
+
+    /// <summary>Deletes entries permanently, and returns their number.</summary>
+    public async Task<long> EmptyAsync(TrashFilter filter)
+    {
+        var (deleted, cursor) = (0L, (string?)null);
         do
         {
             var body = new { filter.Prefix, filter.Since, filter.Until, cursor };
-            cursor = (await requests.PostAsync<TrashDeletionDto>("empty-trash", body)).Next;
+            var step = await requests.PostAsync<TrashDeletionDto>("empty-trash", body);
+            (deleted, cursor) = (deleted + step.Deleted, step.Next);
         }
         while (cursor is not null);
+        return deleted;
     }
 
     public Task SetKeepAsync(long keepSeconds) =>

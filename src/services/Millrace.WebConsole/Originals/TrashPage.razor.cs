@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Components;
 using Millrace.Client;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
+using MudBlazor;
 
 namespace Millrace.WebConsole.Originals;
 
@@ -98,9 +99,12 @@ public sealed partial class TrashPage
         TrashPageDto? page = null;
         await RunAsync(async () => page = await Library.Trash.ListAsync(filter, 1));
         if (page?.Entries is not [var newest] || !await ConfirmAsync("Delete permanently?", text, "Delete")) return;
-        await ChangeAsync(
-            () => Library.Trash.EmptyAsync(filter with { Until = newest.DeletedAt }),
-            "The files were deleted permanently.");
+        await ChangeAsync(async () =>
+        {
+            var deleted = await Library.Trash.EmptyAsync(filter with { Until = newest.DeletedAt });
+            if (deleted > 0) Snackbar.Add($"Deleted {Format.Count(deleted, "file")} permanently.", Severity.Success);
+            else Snackbar.Add("Nothing was deleted, because the files have left the trash.", Severity.Error);
+        });
     }
 
     private async Task SetKeepAsync(long current)
@@ -108,7 +112,7 @@ public sealed partial class TrashPage
         if (_keepSeconds is not { } seconds) return;
         var text = seconds == 0
             ? "This deletes every file in the trash, and later deletions cannot be undone."
-            : $"This permanently deletes files after {Trash.DescribePeriod(seconds)}, including those in the trash.";
+            : $"Files that have been in the trash for more than {Trash.DescribePeriod(seconds)} are deleted now.";
         if (seconds >= current || await ConfirmAsync("Shorten the period?", text, "Shorten"))
             await ChangeAsync(() => Library.Trash.SetKeepAsync(seconds), "The period was changed.");
         _keepSeconds = null;

@@ -1,15 +1,19 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Components;
+using MudBlazor;
 
 namespace Millrace.WebConsole.Playground;
 
 /// <summary>Shows an original with its focal point, and edits that point. The browser crops the samples.</summary>
 public sealed partial class FocalPointView
 {
-    private static readonly (int Width, int Height)[] Shapes = [(2, 1), (1, 1), (9, 16)];
-
     // The point that the user is editing, or null outside the editor.
     private FocalPointDto? _draft;
+    private bool _isChosen;
+
+    /// <summary>The shapes of the samples, each with its width divided by its height.</summary>
+    internal static OrderedDictionary<string, double> Shapes { get; } =
+        new() { ["2:1"] = 2, ["1:1"] = 1, ["9:16"] = 9.0 / 16 };
 
     /// <summary>The original. Its file must not change, so give the component a <c>@key</c>.</summary>
     [Parameter, EditorRequired] public OriginalDto Original { get; set; } = null!;
@@ -40,23 +44,24 @@ public sealed partial class FocalPointView
             ? Math.Round(number, 2)
             : null;
 
-    private string GetSampleStyle(FocalPointDto point, int width, int height)
+    private string GetSampleStyle(FocalPointDto point, double ratio)
     {
-        var visibleWidth = (double)width / height * Original.Height / Original.Width;
+        var visibleWidth = ratio * Original.Height / Original.Width;
         var (x, y) = (GetPosition(point.X, visibleWidth), GetPosition(point.Y, 1 / visibleWidth));
-        return Invariant($"aspect-ratio:{width}/{height};object-position:{x:0.##%} {y:0.##%};");
+        return Invariant($"aspect-ratio:{ratio};object-position:{x:0.##%} {y:0.##%};");
     }
 
     private void Move(string area)
     {
         if (_draft is not null && area.Split(',').Select(ParseFraction).ToArray() is [{ } x, { } y, _, _])
-            _draft = new(x, y);
+            (_draft, _isChosen) = (new(x, y), true);
     }
 
     private Task OpenOrSaveAsync()
     {
-        if (_draft is not null) return SaveAsync(_draft);
-        _draft = Original.FocalPoint ?? new(0.5, 0.5);
+        if (_draft is null) (_draft, _isChosen) = (Original.FocalPoint ?? new(0.5, 0.5), false);
+        else if (_isChosen) return SaveAsync(_draft);
+        else Snackbar.Add("Choose the point in the image, and then save it.", Severity.Info);
         return Task.CompletedTask;
     }
 

@@ -112,7 +112,7 @@ public sealed partial class FrameEditor
                 : [0, 0, 1, 1];
     }
 
-    // The new area has the center and, as far as the photo allows, the size of the current one.
+    // The new area has, as far as the photo allows, the size of the current one.
     private Task ChooseRatioAsync(string text)
     {
         if (IsFocus) return QueryChanged.InvokeAsync(Query.WithFrame(ParseRatio(text)));
@@ -120,7 +120,17 @@ public sealed partial class FrameEditor
         if (RelativeRatio is not { } ratio || GetArea() is not [var x, var y, var width, var height])
             return Task.CompletedTask;
         var across = Math.Min(Math.Sqrt(width * height * ratio), Math.Min(1, ratio));
-        return CropAsync(x + ((width - across) / 2), y + ((height - (across / ratio)) / 2), across, across / ratio);
+        var center = FindCenter(x, y, width, height);
+        return CropAsync(center.X - (across / 2), center.Y - (across / ratio / 2), across, across / ratio);
+    }
+
+    // An area without the focal point is one that the user has moved to another subject.
+    private FocalPointDto FindCenter(double x, double y, double width, double height)
+    {
+        var center = new FocalPointDto(x + (width / 2), y + (height / 2));
+        if (Photo.Original?.FocalPoint is not { } point) return center;
+        var isInside = Math.Abs(point.X - center.X) <= width / 2 && Math.Abs(point.Y - center.Y) <= height / 2;
+        return isInside ? point : center;
     }
 
     private Task ApplyAsync(string area)

@@ -1,18 +1,22 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Components;
+using Millrace.Imaging.Transforms;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Originals;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Playground;
 
-/// <summary>Shows one original, with its URL in the common sizes and formats.</summary>
+/// <summary>Shows one original, with its URL in the common sizes, shapes and formats.</summary>
 public sealed partial class OriginalPage
 {
     private static readonly string[] Widths = ["400 px", "800 px", "1600 px", "Full size"];
+    private static readonly string[] Shapes = ["Whole", .. FocalPointView.Shapes.Keys];
     private static readonly string[] Formats = ["WebP", "AVIF", "JPEG", "PNG"];
 
     private Remote<OriginalDto> _original = null!;
     private string _width = Widths[1];
+    private string _shape = Shapes[0];
     private string _format = Formats[0];
 
     [SupplyParameterFromQuery(Name = "path")] public string? Path { get; set; }
@@ -21,8 +25,14 @@ public sealed partial class OriginalPage
 
     private string Name => OriginalPaths.GetName(Path ?? "");
 
-    private TransformQuery Query => new TransformQuery("")
-        .With("width", _width == Widths[^1] ? null : _width.Split(' ')[0]).With("format", _format.ToLowerInvariant());
+    private TransformQuery GetQuery(OriginalDto original)
+    {
+        var width = _width == Widths[^1] ? null : _width.Split(' ')[0];
+        var query = new TransformQuery("").With("width", width).With("format", _format.ToLowerInvariant());
+        if (!FocalPointView.Shapes.TryGetValue(_shape, out var ratio)) return query;
+        var widest = Math.Clamp(Math.Min(original.Width, original.Height * ratio), 1, Transform.SideMax);
+        return query.With("width", width ?? widest.ToString("0", CultureInfo.InvariantCulture)).WithFrame(ratio);
+    }
 
     private Photo ToPhoto(OriginalDto original) =>
         new(original.Source, Name, new(original.ContentType, original.Bytes, original.Width, original.Height));

@@ -21,6 +21,9 @@ public sealed partial class ParameterControl
 
     [Parameter] public bool HasDescription { get; set; }
 
+    /// <summary>What applies without a value, if that is not the parameter's default.</summary>
+    [Parameter] public string? Default { get; set; }
+
     private TransformParameter Entry => TransformParameters.Find(Name)!;
 
     private string Label => Name is "dpr" or "dpi" or "hdr"
@@ -32,14 +35,15 @@ public sealed partial class ParameterControl
     // The playground sends no second file, so its watermarks are text.
     private string Example => Name == "watermark" ? "text:Example" : Entry.Example;
 
-    private string Placeholder => Entry.Default.Length <= PlaceholderLengthMax ? Entry.Default : "default";
+    private string Placeholder =>
+        Default ?? (Entry.Default.Length <= PlaceholderLengthMax ? Entry.Default : "default");
 
     private bool IsFlag => Entry.Choices is ["true", "false", ..];
 
     private bool IsOn => (Value.Length > 0 ? Value : Entry.Default) is "true" or "1";
 
     private List<string> Choices => GetNamedValues() is { Count: > 0 } names
-        ? [.. names.Append(Value).Distinct().Except([Entry.Default, ""])]
+        ? [.. names.Append(Value).Distinct().Except([Default ?? Entry.Default, ""])]
         : [];
 
     private NumberRange? SliderRange =>

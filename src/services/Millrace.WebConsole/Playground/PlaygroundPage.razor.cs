@@ -98,7 +98,7 @@ public sealed partial class PlaygroundPage
     {
         var previous = _photo;
         await OpenAsync(source, name);
-        if (previous is not null && previous.Source != _photo?.Source) _query = _query.With("crop", null);
+        if (previous is not null && previous.Source != _photo?.Source) _query = _query.WithoutPlaces();
         Publish();
     }
 

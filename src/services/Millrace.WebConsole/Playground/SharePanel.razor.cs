@@ -35,6 +35,10 @@ public sealed partial class SharePanel
 
     private Snippets Code => new(Session.PublicUrl ?? "https://HOST", Session.IsOpen ? null : Session.Tenant?.Id);
 
+    private string Curl => Photo.IsInBrowser || Photo.IsTemporary
+        ? Code.Curl(Photo.Name, Query)
+        : Code.Curl(Photo.Source, Photo.Name, Query);
+
     protected override async Task OnInitializedAsync()
     {
         _source = Photo.IsTemporary ? null : Photo.Source;
@@ -67,7 +71,12 @@ public sealed partial class SharePanel
         || (await Session.Management.ListAsync<PairForm>(PairsPath, Closing)).Count > 0
         || (await Session.Management.GetAsync<PicturesForm>("v1/account/pictures", Closing)).Unsigned;
 
-    private async Task PrepareAsync() => await RunAsync(async () =>
+    private async Task PrepareAsync()
+    {
+        if (!IsBusy) await RunAsync(CreateMissingAsync);
+    }
+
+    private async Task CreateMissingAsync()
     {
         _source ??= await StoreAsync();
         if (!await CanSignAsync())
@@ -77,7 +86,7 @@ public sealed partial class SharePanel
             await WaitForPairAsync(_source);
         }
         _canSign = true;
-    });
+    }
 
     // The server copies the temporary upload. No existing original is replaced.
     private async Task<string> StoreAsync()

@@ -18,16 +18,12 @@ public sealed record Snippets(string BaseUrl, string? Tenant)
     };
 
     /// <summary>Returns a command that uploads a file and converts it.</summary>
-    public string Curl(string fileName, TransformQuery query)
-    {
-        var format = query.Get("format");
-        var extension = format is "" or "auto" ? Path.GetExtension(fileName) : "." + format;
-        return JoinLines(
-            $"curl --fail-with-body --data-binary {QuoteForShell("@" + fileName)} \\",
-            Tenant is null ? null : "  -H \"Authorization: Bearer $API_KEY\" \\",
-            $"  {QuoteForShell($"{BaseUrl}/v1/images:convert?{query.ToEscapedText()}")} \\",
-            $"  -o {QuoteForShell("result" + extension)}");
-    }
+    public string Curl(string fileName, TransformQuery query) => WriteCurl(
+        $"--data-binary {QuoteForShell("@" + fileName)} ", $"images:convert?{query.ToEscapedText()}", fileName, query);
+
+    /// <summary>Returns a command that converts a source on the server, so that its focal point applies.</summary>
+    public string Curl(string source, string fileName, TransformQuery query) => WriteCurl(
+        "", $"sources:convert?{query.With("source", source).ToEscapedText()}", fileName, query);
 
     /// <param name="options">The URL options, such as <c>w:300</c>.</param>
     public string CSharp(string source, IReadOnlyList<string> options, bool isSigned) => JoinLines(
@@ -60,6 +56,17 @@ public sealed record Snippets(string BaseUrl, string? Tenant)
         $"const url = {(isSigned ? "await " : "")}urls.url({Quote(source)}, {{",
         JoinLines([.. ToProperties(options).Select(each => $"  {each.Name.ToLowerInvariant()}: {each.Value},")]),
         "});");
+
+    private string WriteCurl(string upload, string operation, string fileName, TransformQuery query)
+    {
+        var format = query.Get("format");
+        var extension = format is "" or "auto" ? Path.GetExtension(fileName) : "." + format;
+        return JoinLines(
+            $"curl --fail-with-body {upload}\\",
+            Tenant is null ? null : "  -H \"Authorization: Bearer $API_KEY\" \\",
+            $"  {QuoteForShell($"{BaseUrl}/v1/{operation}")} \\",
+            $"  -o {QuoteForShell("result" + extension)}");
+    }
 
     private static IEnumerable<(string Name, string Value)> ToProperties(IReadOnlyList<string> options)
     {

@@ -53,6 +53,9 @@ public sealed record TransformQuery(string Text)
     public TransformQuery WithFrame(double? ratio = null) =>
         HasFrame && ratio is null ? this : WithBothSides(ratio).Choose("fit", "cover-down");
 
+    /// <summary>Removes the crop area and the focus points, which were chosen in one photo.</summary>
+    public TransformQuery WithoutPlaces() => With("crop", null).WithoutPoint("gravity").WithoutPoint("crop-gravity");
+
     /// <summary>Returns a query with only the given parameters.</summary>
     public TransformQuery Keep(IEnumerable<string> names) =>
         new(string.Join('&', Split().Where(pair => names.Any(name => IsNamed(pair, name)))));
@@ -65,6 +68,10 @@ public sealed record TransformQuery(string Text)
 
     private static string Escape(string value) => Uri.EscapeDataString(value)
         .Replace("%2C", ",", StringComparison.Ordinal).Replace("%3A", ":", StringComparison.Ordinal);
+
+    // Any other position starts with a name.
+    private TransformQuery WithoutPoint(string name) =>
+        Get(name) is [var first, ..] && !char.IsAsciiLetter(first) ? With(name, null) : this;
 
     private TransformQuery WithBothSides(double? ratio)
     {

@@ -30,7 +30,8 @@ public sealed partial class UsageView
             return UsageMonth.From(start, usage);
         }
         var report = await Session.Management.GetAsync<UsageReport>($"{TenantPath}/usage-report?{range}", token);
-        var cost = _monthsAgo == 0 ? await LoadCostAsync(token) : null;
+        var hasCost = _monthsAgo == 0 && Session.Tenant is not { IsFreeSite: true };
+        var cost = hasCost ? await LoadCostAsync(token) : null;
         return new(start, report.Usage, report.Total, cost) { Regions = report.Regions, Storage = report.Storage };
     }
 

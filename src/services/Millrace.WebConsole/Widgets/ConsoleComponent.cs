@@ -72,10 +72,13 @@ public abstract class ConsoleComponent : ComponentBase, IDisposable
 
     /// <summary>Asks the user to confirm a destructive action.</summary>
     /// <param name="button">The label of the button that confirms.</param>
-    protected async Task<bool> ConfirmAsync(string title, string text, string button)
+    protected async Task<bool> ConfirmAsync(
+        string title, string text, string button, params IReadOnlyList<ValueChange> changes)
     {
-        var dialog = await Dialogs.ShowAsync<ConfirmDialog>(
-            title, new DialogParameters<ConfirmDialog> { { d => d.Text, text }, { d => d.Button, button } });
+        var dialog = await Dialogs.ShowAsync<ConfirmDialog>(title, new DialogParameters<ConfirmDialog>
+        {
+            { d => d.Text, text }, { d => d.Button, button }, { d => d.Changes, changes },
+        });
         return await GetAnswerAsync(dialog) is true;
     }
 
