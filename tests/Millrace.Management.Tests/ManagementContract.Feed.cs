@@ -87,6 +87,21 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
+    public async Task AuditName_OfARevokedKey_OutlivesItsRow()
+    {
+        var app = await OpenWithPlanAsync(Time, ("RemovalsKept", "01:00:00"));
+        var tenant = await CreateTenantAsync(app);
+        var key = (await CreateKeyAsync(app, tenant.Id)).Key;
+        AssertSuccess(await app.Keys.RevokeAsync(TestApp.Actor, tenant.Id, key.Id, Cancel));
+
+        Time.Advance(TimeSpan.FromHours(2));
+        await app.Housekeeping.RunOnceAsync(Cancel);
+
+        Assert.Empty(await app.Keys.ListAsync(tenant.Id, Cancel));
+        Assert.Equal(key.Name, (await app.Audit.FindNamesAsync([key.Id], Cancel))[key.Id]);
+    }
+
+    [Fact]
     public async Task Changes_AcrossSeveralPages_IncludeEveryEntry()
     {
         var app = await OpenWithPlanAsync();

@@ -6,6 +6,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Millrace.Client;
+using Millrace.Core.Retries;
+using Millrace.Primitives;
 
 namespace Millrace.WebConsole.Api;
 
@@ -23,7 +25,7 @@ internal sealed class ApiForwarder(
     private const string ContentPolicy =
         "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'; sandbox";
 
-    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(10);
 
     private static readonly string[] RequestHeaders =
         ["Accept", "Range", "If-Match", "If-None-Match", "Idempotency-Key", "Prefer"];
@@ -76,17 +78,17 @@ internal sealed class ApiForwarder(
         HttpContext context, Func<string> getPath, Func<Visitor, string, CancellationToken, Task<ApiTarget>> findTarget,
         Action<HttpResponse>? adjust = null)
     {
-        using var deadline = new CancellationTokenSource(TimeLimit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, context.RequestAborted);
+        using var stall = new InactivityTimeout(StallLimit, time, context.RequestAborted);
+        context.Request.Body = new ProgressStream(context.Request.Body, _ => stall.Restart());
         try
         {
             var path = getPath();
-            var target = await findTarget((Visitor)context.User, path, either.Token);
-            using var response = await SendAsync(context, target, path, either.Token);
+            var target = await findTarget((Visitor)context.User, path, stall.Token);
+            using var response = await SendAsync(context, target, path, stall.Token);
             if (!IsApiOrImage(path, response)) throw new ApiException(404, null, "The URL did not return an image.");
             CopyHeaders(response, context.Response);
             adjust?.Invoke(context.Response);
-            await CopyBodyAsync(response.Content, context, either.Token);
+            await CopyBodyAsync(response.Content, context, stall);
         }
         catch (ApiException exception)
         {
@@ -172,18 +174,18 @@ internal sealed class ApiForwarder(
     }
 
     // Scripts show an error on the page, and the browser shows that of a failed download.
-    private static async Task CopyBodyAsync(HttpContent body, HttpContext context, CancellationToken cancellationToken)
+    private static async Task CopyBodyAsync(HttpContent body, HttpContext context, InactivityTimeout stall)
     {
         var isProblem = body.Headers.ContentType?.MediaType == "application/problem+json";
         if (!isProblem || HttpMethods.IsHead(context.Request.Method))
         {
-            await body.CopyToAsync(context.Response.Body, cancellationToken);
+            await body.CopyToAsync(new ProgressStream(context.Response.Body, _ => stall.Restart()), stall.Token);
             return;
         }
-        var problem = await body.ReadFromJsonAsync<Problem>(cancellationToken);
+        var problem = await body.ReadFromJsonAsync<Problem>(stall.Token);
         var text = JsonSerializer.SerializeToUtf8Bytes(problem?.ForPeople(), ApiResponse.JsonOptions);
         context.Response.ContentLength = text.Length;
-        await context.Response.Body.WriteAsync(text, cancellationToken);
+        await context.Response.Body.WriteAsync(text, stall.Token);
     }
 
     private static void CopyHeaders(HttpResponseMessage from, HttpResponse to)
