@@ -155,14 +155,15 @@ public sealed class PlanTests
 
     [Theory]
     [InlineData("", "--rps is required. Specify the peak requests per second.")]
-    [InlineData("--rps many", "--rps: 'many' is invalid. Use a number from 1 to 10000000.")]
+    [InlineData("--rps many", "--rps: 'many' is invalid. Write only a number, such as 1500 or 9.99.")]
+    [InlineData("--rps 10.000", "--rps: '10.000' is invalid. 10.000 is ambiguous. Write 10000 or 10.")]
     [InlineData("--rps 0", "--rps: '0' is invalid. Use a number from 1 to 10000000.")]
     [InlineData("--rps 10 --image-kb -5", "--image-kb: '-5' is invalid. Use a number from 0.1 to 10000000.")]
     [InlineData("--rps 10 --busy-percent 120", "--busy-percent: '120' is invalid. Use a number from 1 to 100.")]
     [InlineData("--rps 10 --edges 2.5", "--edges: '2.5' is invalid. Use an integer from 1 to 10000.")]
     [InlineData("--rps 10 --conversion gif", "--conversion: 'gif' is invalid. Use one of jpeg-300, jpeg-1024, "
         + "webp-300, webp-1024, avif-300, avif-1024, png-300, png-1024.")]
-    [InlineData("--rps 10 --cores NaN", "--cores: 'NaN' is invalid. Use a number from 1 to 1024.")]
+    [InlineData("--rps 10 --cores NaN", "--cores: 'NaN' is invalid. Write only a number, such as 1500 or 9.99.")]
     [InlineData(
         "--rps 10 --image-kb 5000 --measure", "--measure: Specify an image file if --image-kb is greater than 1000.")]
     public async Task Plan_WithAnInvalidNumber_PrintsOneErrorLine(string arguments, string expected)

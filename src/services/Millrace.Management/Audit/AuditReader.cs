@@ -46,7 +46,7 @@ public sealed class AuditReader
         { Tenant = row.Tenant })];
     }
 
-    /// <summary>Returns the names of tenants and API keys by ID, except those that belong to an erased tenant.</summary>
+    /// <summary>Returns the names of tenants and API keys by ID, except those of an erased tenant.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
     internal Task<Dictionary<string, string>> FindNamesAsync(List<string> ids, CancellationToken cancellationToken) =>
         _database.ReadAsync(async db =>
