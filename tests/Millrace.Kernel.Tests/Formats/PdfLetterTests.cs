@@ -30,7 +30,7 @@ public sealed class PdfLetterTests(Kernels kernels)
             Create(Kinds[^1], font, text), "a.pdf", "a.png", "-png", "-r", "288", "-singlefile", "a.pdf", "a");
         foreach (var kind in Kinds)
         {
-            var result = await kernels.ConvertAsync(Create(kind, font, text), "width=800&format=png");
+            var result = await kernels.ConvertAsync(Create(kind, font, text), "width=800&format=png&on-damage=keep");
 
             if (!isInEveryVersion && result.Warnings == ImageWarnings.PdfFont) continue;
             Assert.Equal((kind, ImageWarnings.None), (kind, result.Warnings));
@@ -42,10 +42,15 @@ public sealed class PdfLetterTests(Kernels kernels)
     [InlineData("aaก")]
     [InlineData("aaب")]
     [InlineData("aa☃")]
-    public async Task CharacterThatTheSubstituteLacks_GivesAWarning(string text)
+    public async Task CharacterThatTheSubstituteLacks_IsRejected(string text)
     {
         foreach (var kind in Kinds)
-            Assert.Equal(ImageWarnings.PdfFont, (await kernels.ConvertAsync(Create(kind, "Arial", text), "")).Warnings);
+        {
+            var pdf = Create(kind, "Arial", text);
+
+            Assert.Equal(ConversionFailure.UnsupportedFormat, (await kernels.TryAsync(pdf, "")).Failure);
+            Assert.Equal(ImageWarnings.PdfFont, (await kernels.ConvertAsync(pdf, "on-damage=keep")).Warnings);
+        }
     }
 
     [Theory]
@@ -58,7 +63,7 @@ public sealed class PdfLetterTests(Kernels kernels)
             "/Type0/BaseFont/ArialMT/Encoding/Identity-H/DescendantFonts[<</Subtype/CIDFontType2/BaseFont/ArialMT>>]",
             content);
 
-        Assert.Equal(expected, (await kernels.ConvertAsync(pdf, "")).Warnings);
+        Assert.Equal(expected, (await kernels.ConvertAsync(pdf, "on-damage=keep")).Warnings);
     }
 
     [Theory]

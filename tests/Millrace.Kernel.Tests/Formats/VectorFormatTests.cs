@@ -61,7 +61,7 @@ public sealed class VectorFormatTests(Kernels kernels)
     [InlineData("<xi:include xmlns:xi='http://www.w3.org/2001/XInclude' href='/etc/hostname' parse='text'/>")]
     public async Task Svg_WithExternalReference_IgnoresReference(string reference)
     {
-        var found = await kernels.RasterAsync(Svg(reference), "");
+        var found = await kernels.RasterAsync(Svg(reference), "on-damage=keep");
 
         for (var i = 0; i < 10; i++) ColorAssert.Near(Clear, found[i * 2, i]);
     }

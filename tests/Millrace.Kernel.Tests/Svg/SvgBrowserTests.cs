@@ -116,7 +116,7 @@ public sealed class SvgBrowserTests(Kernels kernels)
             [], "unused", "page.png", "--headless", "--no-sandbox", "--disable-gpu", "--user-data-dir=profile",
             "--disable-background-networking", "--no-proxy-server", "--disable-dev-shm-usage",
             "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--force-color-profile=srgb",
-            "--window-size=2400,1600", "--virtual-time-budget=3000", "--screenshot=page.png", server.Address));
+            "--window-size=2400,2400", "--virtual-time-budget=3000", "--screenshot=page.png", server.Address));
     }
 
     private async Task RespondAsync(HttpContext context)

@@ -48,6 +48,13 @@ internal static class SvgDrawings
             Styled("rect{stroke:red;stroke-width:1rem}", "<g font-size='1'><rect width='3rem' height='2rem'/></g>"),
         ["required features"] = Create(
             $"<switch><rect {Box} fill='red' requiredFeatures='urn:none'/><rect {Box}/></switch>"),
+        ["path data in a style"] = Create("<path style='fill:red;d:path(\"M0 0H64V48H0Z\")'/>"),
+        ["path data in a rule"] = Styled(".a{d:path('M0 0H64V48H0Z')}", "<path class='a' d='M0 0H8V8H0Z' fill='red'/>"),
+        ["hover in a list"] = Styled("rect,a:hover{fill:red}rect:hover{fill:blue}", $"<rect {Box}/>"),
+        ["print style sheet"] = Create($"<style media='print'>rect{{fill:blue}}</style><rect {Box} fill='red'/>"),
+        ["symbol size"] = Create(
+            "<symbol id='s' viewBox='0 0 4 3' width='44' height='33'><rect width='4' height='3' fill='red'/></symbol>"
+            + "<use href='#s'/>"),
         ["parentheses in ID"] = WithGradient("a_(1)", "url(\"#a_(1)\")"),
         ["escaped ID"] = WithGradient("a(1)", @"url(#a\(1\))"),
         ["percent-encoded ID"] = WithGradient("é 1", "url(#%C3%A9%201)"),

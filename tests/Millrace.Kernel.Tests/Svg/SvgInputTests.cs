@@ -82,10 +82,20 @@ public sealed class SvgInputTests(Kernels kernels)
     [InlineData("<style>[a]{--a:red}g{fill:var(--a)}</style>", "svg-css-variable")]
     [InlineData("<use href='#a' style='--a:red'/><g id='a' fill='var(--a)'/>", "svg-css-variable")]
     [InlineData("<g style='--a:oklch(60% .2 30);fill:var(--a)'/>", "svg-css")]
+    [InlineData("<g style='mix-blend-mode:plus-lighter'/>", "svg-css")]
+    [InlineData("<g style='rotate:20deg'/>", "svg-css")]
+    [InlineData("<g style='transform:translate(20%)'/>", "svg-css")]
+    [InlineData("<g style='clip-path:path(\"M0 0H9V9Z\")'/>", "svg-css")]
+    [InlineData("<g style='mask-image:url(#a)'/>", "svg-css")]
+    [InlineData("<rect width='50vw'/>", "svg-css")]
+    [InlineData("<style>:is(a,g){fill:red}</style>", "svg-css")]
+    [InlineData("<style>svg{g{fill:red}}</style>", "svg-css")]
+    [InlineData("<style>@scope (svg){g{fill:red}}</style>", "svg-css")]
+    [InlineData("<text style='text-transform:none;word-spacing:0px'/><stop offset='1'/>", null)]
     [InlineData("<set attributeName='x' to='1'/>", "svg-animation")]
     public async Task Convert_WithUnsupportedFeature_Warns(string content, string? codes)
     {
-        using var image = (await kernels.TryAsync(Create(content), "")).Image;
+        using var image = (await kernels.TryAsync(Create(content), "on-damage=keep")).Image;
 
         Assert.Equal(codes, image!.Warnings.ToText());
     }
@@ -127,7 +137,7 @@ public sealed class SvgInputTests(Kernels kernels)
     {
         var file = Raster.Noise(96, 48).Encode(format);
 
-        using var image = (await kernels.TryAsync(Create(Embed(file[..(file.Length / 2)])), "")).Image;
+        using var image = (await kernels.TryAsync(Create(Embed(file[..(file.Length / 2)])), "on-damage=keep")).Image;
 
         Assert.Equal(ImageWarnings.SvgEmbeddedImage, image!.Warnings);
     }

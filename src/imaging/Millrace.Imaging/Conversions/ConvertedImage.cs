@@ -34,7 +34,7 @@ public sealed class ConvertedImage(
     public ImageHeader Source { get; } = source;
 
     /// <summary>Whether the source image had missing or corrupt pixel data.</summary>
-    public bool IsDamaged { get; init; }
+    public bool IsDamaged { get; set; }
 
     /// <summary>The features of the source image that are missing from the result.</summary>
     public ImageWarnings Warnings { get; set; }

@@ -19,6 +19,9 @@ public sealed class SvgDocument
     /// <summary>The features that the steps so far have removed or found to be unsupported.</summary>
     public ImageWarnings Warnings { get; set; }
 
+    /// <summary>The elements whose content will not be drawn. They may be invisible anyway.</summary>
+    public List<SvgGap> Gaps { get; } = [];
+
     public SvgSize Size => SvgSize.FromRoot(Root.Get);
 
     /// <summary>Serializes the document as UTF-8.</summary>

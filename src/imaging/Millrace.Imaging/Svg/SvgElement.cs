@@ -13,7 +13,7 @@ public sealed class SvgElement(string name, SvgElement? parent)
     public static IReadOnlyList<string> ReferenceAttributes { get; } = ["href", "xlink:href"];
 
     /// <summary>The name without a prefix.</summary>
-    public string Name => name;
+    public string Name { get; internal set; } = name;
 
     public SvgElement? Parent => parent;
 
@@ -21,10 +21,16 @@ public sealed class SvgElement(string name, SvgElement? parent)
     public OrderedDictionary<string, string> Attributes { get; } = [];
 
     /// <summary>Whether the element displays the image that it refers to.</summary>
-    public bool IsImage => name is "image" or "feImage";
+    public bool IsImage => Name is "image" or "feImage";
+
+    /// <summary>Whether the element is a <c>foreignObject</c> whose HTML shows something.</summary>
+    internal bool ShowsHtml { get; set; }
 
     /// <summary>The content. Each item is an <see cref="SvgElement"/> or a string.</summary>
     internal List<object> Children { get; } = [];
+
+    /// <summary>The URL that the element refers to, or an empty string.</summary>
+    internal string Reference => (Attributes.GetValueOrDefault("href") ?? Get("xlink:href")).Trim();
 
     internal string Text => string.Concat(Children.OfType<string>());
 
@@ -57,7 +63,7 @@ public sealed class SvgElement(string name, SvgElement? parent)
 
     internal void WriteTo(StringBuilder xml)
     {
-        xml.Append('<').Append(name);
+        xml.Append('<').Append(Name);
         if (parent is null) xml.Append($" xmlns=\"{SvgReader.SvgNamespace}\" xmlns:xlink=\"{SvgReader.XLink}\"");
         foreach (var (attribute, value) in Attributes)
         {
@@ -71,7 +77,7 @@ public sealed class SvgElement(string name, SvgElement? parent)
             if (child is SvgElement element) element.WriteTo(xml);
             else Escape(xml, (string)child, "&<>\r");
         }
-        xml.Append("</").Append(name).Append('>');
+        xml.Append("</").Append(Name).Append('>');
     }
 
     private static void Escape(StringBuilder xml, ReadOnlySpan<char> text, ReadOnlySpan<char> special)

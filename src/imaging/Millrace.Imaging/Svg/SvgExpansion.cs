@@ -10,7 +10,9 @@ public sealed class SvgExpansion
 {
     // The limit of librsvg.
     private const long ReferencesMax = 500_000;
-    private const long ElementsMax = 10_000_000;
+
+    // Drawing this many takes about half of a kernel's default time limit.
+    private const long ElementsMax = 2_000_000;
     private const int DepthMax = 512;
 
     // These elements are drawn only through references.

@@ -24,10 +24,11 @@ public sealed partial class SvgNormalizer
     public void Normalize(SvgDocument document)
     {
         var (root, size) = (document.Root, document.Size);
+        var elements = root.Flatten();
+        foreach (var sheet in elements.Where(SvgFeatures.IsInactiveStyleSheet)) sheet.Children.Clear();
         _warnings = SvgVariables.Apply(root, ref _budget) ? ImageWarnings.None : ImageWarnings.SvgCssVariable;
         _warnings |= SvgFeatures.FindUnsupported(root);
 
-        var elements = root.Flatten();
         var rules = SvgCascade.FindRules(elements);
         var style = new SvgCascade(rules, each => SvgFrame.Uses(each.Name) || each.Name == "font-size", ref _budget)
             .Find(root, ref _budget);
@@ -37,9 +38,21 @@ public sealed partial class SvgNormalizer
         foreach (var text in elements.Where(each => each.Name is "text" or "tspan")) ApplyBaseline(text, baselines);
         if (!baselines.IsExact) _warnings |= ImageWarnings.SvgCss;
 
+        SvgPolyfills.ApplySymbolSizes(elements);
+        FindGaps(document, elements, rules);
+
         elements.ForEach(Rewrite);
         document.Root = SvgFrame.Create(root, size, [.. Rewrite(style)]);
         document.Warnings |= _warnings;
+    }
+
+    private void FindGaps(SvgDocument document, List<SvgElement> elements, List<CssItem> rules)
+    {
+        var emptyPaths = SvgPolyfills.ApplyPathData(elements, rules, ref _budget);
+        document.Gaps.AddRange(emptyPaths.Concat(SvgGaps.FindUnsupported(elements)));
+        if (_warnings.HasFlag(ImageWarnings.SvgCss))
+            document.Gaps.AddRange(SvgGaps.FindUnpainted(elements, rules, ref _budget));
+        if (emptyPaths.Count > 0) _warnings |= ImageWarnings.SvgCss;
     }
 
     // librsvg supports only dominant-baseline, which has the same effect on a single run of text.
@@ -80,18 +93,22 @@ public sealed partial class SvgNormalizer
         _ => SvgAllowlist.IsText(name) ? value : RewriteValue(value),
     };
 
-    // Style sheets from HTML pages can be enclosed in comment marks.
-    private string RewriteRule(CssItem rule) =>
-        RemoveReferences(rule.Text.Replace("<!--", "", StringComparison.Ordinal)) is { } selectors
-            ? $"{SvgFrame.Scope(selectors)}{{{RewriteBlock(rule.Block!)}}}"
-            : "";
+    private string RewriteRule(CssItem rule)
+    {
+        // Style sheets from HTML pages can be enclosed in comment marks.
+        if (RemoveReferences(rule.Text.Replace("<!--", "", StringComparison.Ordinal)) is not { } list) return "";
+        // librsvg would ignore the whole rule because of one selector with a state.
+        var selectors = string.Join(',', CssText.SplitSelectors(list).Where(each => !SvgSelector.NeedsState(each)));
+        return selectors.Length > 0 ? $"{SvgFrame.Scope(selectors)}{{{RewriteBlock(rule.Block!)}}}" : "";
+    }
 
     private string RewriteBlock(List<CssItem> block) => string.Join(';', Rewrite(CssDeclaration.From(block)));
 
     private IEnumerable<CssDeclaration> Rewrite(IEnumerable<CssDeclaration> declarations) =>
         from declaration in declarations
         where declaration.Name.All(CssText.IsNameCharacter)
-        let value = RewriteValue(declaration.Value)
+        // Of the blend modes that librsvg has, screen is closest to an addition.
+        let value = declaration.Value == SvgFeatures.PlusLighter ? "screen" : RewriteValue(declaration.Value)
         where value is not null
         select declaration with { Value = value };
 

@@ -12,30 +12,46 @@ public sealed record SvgError(ConversionFailure Failure, string Reason);
 /// SVG images embedded in it, which share the limits.
 /// </summary>
 /// <param name="bytesMax">The maximum size after decompression and entity expansion.</param>
-public sealed class SvgReader(long bytesMax)
+/// <param name="memoryBytesMax">The memory for drawing the file, which can lower the limit on elements.</param>
+public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue)
 {
     internal const string SvgNamespace = "http://www.w3.org/2000/svg";
     internal const string XLink = "http://www.w3.org/1999/xlink";
     private const string XmlNamespace = "http://www.w3.org/XML/1998/namespace";
 
-    // These two limits equal the defaults of libxml2 and librsvg.
+    // The default of libxml2.
     private const int DepthMax = 256;
-    private const int ElementsMax = 1_000_000;
+
+    // Drawing this many elements takes about 850 MB and 8 seconds, which is within a kernel's default limits.
+    private const int ElementsMax = 250_000;
+    private const int BytesPerElement = 3_400;
+
+    // A text costs about as much as this many shapes, and a shape as much as this many characters of path data.
+    private const int ElementsPerText = 5;
+    private const int CharactersPerElement = 250;
 
     private const int EntityCharactersMax = 10_000_000;
 
     private readonly long _bytesMax = bytesMax;
+    private readonly long _elementsMax = Math.Min(ElementsMax, memoryBytesMax / BytesPerElement);
     private long _inflatedBytes;
     private long _elements;
     private long _characters;
 
     // Embedded documents are counted twice: as an attribute value and as a document.
-    private bool IsOverLimit => _elements > ElementsMax || _characters > 2 * _bytesMax;
+    private bool IsTooLong => _characters > 2 * _bytesMax;
 
-    private SvgError TooLarge => new(
+    private bool IsTooComplex => _elements + (_characters / CharactersPerElement) > _elementsMax;
+
+    private SvgError TooLong => new(ConversionFailure.TooManyBytes, FormattableString.Invariant(
+        $"The SVG expands to more than {_bytesMax:N0} bytes (Limits:BytesMax). Simplify the drawing."));
+
+    private SvgError TooComplex => new(
         ConversionFailure.TooManyBytes,
-        FormattableString.Invariant(
-            $"The SVG expands to more than {_bytesMax:N0} bytes or {ElementsMax:N0} elements. Simplify the drawing."));
+        FormattableString.Invariant($"The SVG has more than {_elementsMax:N0} elements")
+        + (_elementsMax < ElementsMax ? " (Limits:MemoryBytesMax)" : "")
+        + $", where a text counts as {ElementsPerText} and {CharactersPerElement} characters count as one. "
+        + "Simplify the drawing.");
 
     public Result<SvgDocument, SvgError> Read(byte[] bytes)
     {
@@ -44,7 +60,7 @@ public sealed class SvgReader(long bytesMax)
             if (Gzip.Inflate(bytes, _bytesMax - _inflatedBytes + 1) is not { } inflated)
                 return Damaged("its gzip data is corrupt");
             _inflatedBytes += inflated.Length;
-            if (_inflatedBytes > _bytesMax) return TooLarge;
+            if (_inflatedBytes > _bytesMax) return TooLong;
             bytes = inflated;
         }
         if (XmlDecoding.Open(bytes) is not { } text)
@@ -99,13 +115,16 @@ public sealed class SvgReader(long bytesMax)
         // The enclosing elements by depth. An element that is being skipped is null.
         var open = new SvgElement?[DepthMax + 1];
         open[0] = root;
-        while (!IsOverLimit && xml.Read() && xml.Depth > 0)
+        var foreign = new ForeignContent();
+        while (!IsTooLong && !IsTooComplex && xml.Read() && xml.Depth > 0)
         {
             if (xml.Depth > DepthMax)
                 return Unsupported($"The SVG nests more than {DepthMax} elements. Ungroup some of them.");
             open[xml.Depth] = ReadNode(xml, open[xml.Depth - 1], rootNamespace);
+            foreign.Visit(xml, open[xml.Depth]);
         }
-        return IsOverLimit ? TooLarge : null;
+        if (IsTooLong) return TooLong;
+        return IsTooComplex ? TooComplex : null;
     }
 
     private SvgElement? ReadNode(XmlReader xml, SvgElement? parent, string rootNamespace)
@@ -117,7 +136,7 @@ public sealed class SvgReader(long bytesMax)
         }
         // Attributes are counted even if they are skipped, because a document type can add defaults to every element.
         _characters += xml.AttributeCount;
-        _elements++;
+        _elements += xml.LocalName == "text" ? ElementsPerText : 1;
         if (parent is null || (xml.NamespaceURI != SvgNamespace && xml.NamespaceURI != rootNamespace)) return null;
         var element = ReadElement(xml, parent);
         parent.Children.Add(element);

@@ -24,6 +24,9 @@ internal sealed class SvgSelector
 
     public int Specificity { get; }
 
+    /// <summary>Returns whether a selector needs a state that an image never has, such as <c>:hover</c>.</summary>
+    public static bool NeedsState(string text) => States.Any(state => text.Contains(state, StringComparison.Ordinal));
+
     /// <summary>Parses one selector of a list. Returns null if the selector uses any other syntax.</summary>
     public static SvgSelector? Parse(string text)
     {

@@ -11,7 +11,7 @@ using Placement = TransformPlacement;
 /// </summary>
 public static class CanonicalTransform
 {
-    /// <summary>The only canonical transform whose output format is SVG.</summary>
+    /// <summary>The canonical transform for SVG output. Only its handling of damage can vary.</summary>
     internal static Transform SanitizedSvg { get; } = new() { Format = ImageFormat.Svg };
 
     /// <summary>
@@ -19,7 +19,7 @@ public static class CanonicalTransform
     /// </summary>
     public static Transform Normalize(Transform t)
     {
-        if (t.Format == ImageFormat.Svg) return SanitizedSvg;
+        if (t.Format == ImageFormat.Svg) return SanitizedSvg with { KeepsDamaged = t.KeepsDamaged };
         t = NormalizeOrientation(NormalizeCrop(NormalizeTrim(t)));
         t = Placement.NormalizeCentering(Placement.Normalize(NormalizeSize(t)));
         t = Placement.NormalizeFaces(t);

@@ -61,7 +61,8 @@ internal static class TransformConflicts
             d => d.Transform.FacePosition is not null && !TransformPlacement.CropsToFaces(d.Transform)),
         new("format", "format=svg only without other parameters, because the SVG is sanitized but not processed",
             d => d.Transform.Format == ImageFormat.Svg
-                && (d.Transform != CanonicalTransform.SanitizedSvg || d.Watermarks.Any(mark => mark.Source != ""))),
+                && (d.Transform with { KeepsDamaged = false } != CanonicalTransform.SanitizedSvg
+                    || d.Watermarks.Any(mark => mark.Source != ""))),
         WatermarkRule("watermark-gravity", w => w.Gravity != Gravity.Center),
         WatermarkRule("watermark-opacity", w => w.OpacityPercent != 100),
         WatermarkRule("watermark-scale", w => w.ScalePercent != 0),

@@ -2,12 +2,10 @@ using System.Runtime.InteropServices;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Faces;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
-using Millrace.Jpeg.Codec;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Encode;
 using Millrace.Kernel.Operations;
@@ -24,6 +22,9 @@ namespace Millrace.Kernel.Conversion;
 /// </summary>
 internal sealed class Converter
 {
+    private const string MissingFont =
+        "The PDF has characters whose font is neither embedded nor installed. Embed the font.";
+
     private readonly ImageLimits _limits;
 
     public Converter(ImageLimits limits)
@@ -49,18 +50,25 @@ internal sealed class Converter
         try
         {
             if (request.Transform.Format == ImageFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
-            var (prepared, warnings) = SvgRequests.Prepare(request, header, _limits);
+            var lacksArtwork = request.Operation == KernelOperation.Convert && Omissions.Accept(
+                IllustratorCheck.FindOmission(request.Source.Span, header.Format), request.Transform);
+            var (prepared, warnings, isIncomplete) = SvgRequests.Prepare(request, header, _limits);
             var outcome = header.Format.IsVideo()
                 ? VideoRequests.Convert(
                     prepared, header, new(_limits, VideoTime), (frame, png) => ConvertPrepared(frame, png, null))
                 : ConvertPrepared(prepared, header, pixels);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= warnings;
+            image.IsDamaged |= lacksArtwork || isIncomplete;
             return outcome;
         }
         catch (ImageDecodeException exception)
         {
             return ConversionOutcome.From(exception.Failure, exception.Reason);
+        }
+        catch (VipsException exception)
+        {
+            return VipsFailures.Classify(exception, header.Format, request.Source.Span);
         }
     }
 
@@ -77,7 +85,7 @@ internal sealed class Converter
             : outcome;
     }
 
-    // Returns null if no image has a fault that browsers ignore. Looking for one is slow, so this follows a failure.
+    // Returns null if no image has a fault that browsers ignore.
     private ConversionRequest? Repair(ConversionRequest request)
     {
         List<byte[]> images = [GetArray(request.Source), .. WatermarkImages.Unpack(request.Watermark.Span)];
@@ -87,12 +95,10 @@ internal sealed class Converter
             : request with { Source = repaired[0], Watermark = WatermarkImages.Pack(repaired[1..]) };
     }
 
-    private byte[]? Repair(byte[] image) => SourceCheck.Check(image, framesUsedMax: 1, _limits) switch
-    {
-        { Failure: null, Header.Format: ImageFormat.Jpeg } => RestartRepair.Apply(JpegRepair.Apply(image)),
-        { Failure: null, Header: { Format: ImageFormat.Png } header } => PngRepair.Apply(image, header.PixelsPerFrame),
-        _ => null,
-    };
+    private byte[]? Repair(byte[] image) =>
+        SourceCheck.Check(image, framesUsedMax: 1, _limits) is { Failure: null, Header: { } header }
+            ? ImageRepair.Apply(image, header)
+            : null;
 
     private ConversionOutcome Convert(
         ConversionRequest request, ImageHeader header, DecodeCache? pixels, bool keepsDamaged)
@@ -125,9 +131,13 @@ internal sealed class Converter
         using (picture)
         {
             SourceMetadata.AddUnreadNotices(picture, transform.Metadata, header.Format, request.Source.Span);
+            var warnings = source.Warnings;
+            var lacksLetters =
+                Omissions.Accept(warnings.HasFlag(ImageWarnings.PdfFont) ? MissingFont : null, transform);
             var outcome = Finish(picture, source, request with { Transform = zoomed }, facts, keepsDamaged);
             if (outcome.Image is not { } image) return outcome;
-            image.Warnings |= source.Warnings | FaceSearch.GetWarnings(transform);
+            image.IsDamaged |= lacksLetters;
+            image.Warnings |= warnings | FaceSearch.GetWarnings(transform);
             if (transform.KeepsHdr && source.IsToneMapped) image.Warnings |= ImageWarnings.Hdr;
             return outcome;
         }

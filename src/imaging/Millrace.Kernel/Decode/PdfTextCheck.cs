@@ -26,6 +26,17 @@ internal static unsafe partial class PdfTextCheck
         return isWrong;
     }
 
+    /// <summary>Returns the first characters of a page.</summary>
+    public static string ReadText(nint page, int charactersMax)
+    {
+        var text = FPDFText_LoadPage(page);
+        if (text == 0) return "";
+        var count = Math.Clamp(FPDFText_CountChars(text), 0, charactersMax);
+        var characters = string.Concat(Enumerable.Range(0, count).Select(at => (char)FPDFText_GetUnicode(text, at)));
+        FPDFText_ClosePage(text);
+        return characters;
+    }
+
     private static IEnumerable<(nint Font, uint Code)> FindUncertain(nint text)
     {
         var count = Math.Min(FPDFText_CountChars(text), CharactersMax);

@@ -38,6 +38,13 @@ internal sealed class SvgRenderer : VectorRenderer
         return new(bytes, new VectorArea(0, 0, size.Width, size.Height));
     }
 
+    /// <summary>Renders a document of <see cref="SvgViewport"/>.</summary>
+    /// <remarks>
+    /// SvgReader has applied its own XML limits. Those of libxml2 would reject an embedded image of 7.5 MB.
+    /// </remarks>
+    public static Image Load(byte[] document) =>
+        Image.SvgloadBuffer(document, dpi: CssDpi, scale: VipsDpi / CssDpi, unlimited: true);
+
     public override void Dispose()
     {
         // Each rendered image owns its native resources.
@@ -49,9 +56,7 @@ internal sealed class SvgRenderer : VectorRenderer
         if (Math.Max(region.Width, region.Height) > SideMax) return DrawHalves(window);
         var margin = Math.Min(FilterMarginMax, Math.Max(window.FullWidth, window.FullHeight) / 4);
         var drawn = _viewport.MayUseFilters ? window.Inflate(margin) : window;
-        // SvgReader has applied its own XML limits. Those of libxml2 would reject an embedded image of 7.5 MB.
-        using var image = Image.SvgloadBuffer(
-            _viewport.Show(drawn), dpi: CssDpi, scale: VipsDpi / CssDpi, unlimited: true);
+        using var image = Load(_viewport.Show(drawn));
         return image.ExtractArea(region.X - drawn.Region.X, region.Y - drawn.Region.Y, region.Width, region.Height);
     }
 

@@ -11,7 +11,8 @@ namespace Millrace.Kernel.Svg;
 
 /// <summary>An SVG that is ready for <see cref="SvgRenderer"/>.</summary>
 /// <param name="Warnings">The features that will not be drawn.</param>
-internal sealed record PreparedSvg(byte[] Bytes, ImageWarnings Warnings);
+/// <param name="Omission">Why visible content will be missing, or null if none will.</param>
+internal sealed record PreparedSvg(byte[] Bytes, ImageWarnings Warnings, string? Omission);
 
 /// <summary>
 /// Prepares an SVG or SVGZ file for rendering. Embedded images are checked against the limits, and those that librsvg
@@ -22,16 +23,22 @@ internal sealed class SvgPreparer
     // The memory for an embedded image: its decoded pixels, the PNG as Base64 text, and the copies in librsvg.
     private const int BytesPerPixel = 24;
 
+    private static readonly EmbeddedImage Unreadable = new("data:,", SvgGap.EmbeddedImage);
+
     private readonly ImageLimits _limits;
     private readonly SvgReader _reader;
     private readonly SvgNormalizer _normalizer = new();
+    private readonly Predicate<string> _matters;
     private ImageWarnings _warnings;
     private long _pixels;
 
-    private SvgPreparer(ImageLimits limits) => (_limits, _reader) = (limits, new SvgReader(limits.BytesMax));
+    private SvgPreparer(ImageLimits limits, Predicate<string> matters) =>
+        (_limits, _matters, _reader) = (limits, matters, new SvgReader(limits.BytesMax, limits.MemoryBytesMax));
 
-    /// <exception cref="ImageDecodeException">The file is damaged or exceeds a limit.</exception>
-    public static PreparedSvg Prepare(byte[] bytes, ImageLimits limits) => new SvgPreparer(limits).Prepare(bytes, 0);
+    /// <param name="matters">Selects the reasons of <see cref="SvgGap"/> that count as an omission.</param>
+    /// <exception cref="VipsException">The file is damaged or exceeds a limit.</exception>
+    public static PreparedSvg Prepare(byte[] bytes, ImageLimits limits, Predicate<string> matters) =>
+        new SvgPreparer(limits, matters).Prepare(bytes, 0);
 
     private PreparedSvg Prepare(byte[] bytes, int nesting)
     {
@@ -46,28 +53,29 @@ internal sealed class SvgPreparer
         {
             foreach (var name in SvgElement.ReferenceAttributes.Where(name => DataUrl.Matches(element.Get(name))))
             {
-                var url = PrepareImage(DataUrl.Decode(element.Get(name)), nesting);
-                if (url is null) _warnings |= ImageWarnings.SvgEmbeddedImage;
-                element.Attributes[name] = url ?? "data:,";
+                var image = PrepareImage(DataUrl.Decode(element.Get(name)), nesting);
+                element.Attributes[name] = image.Url;
+                if (image.Omission is { } reason) document.Gaps.Add(new(element, reason));
+                if (image.Omission == SvgGap.EmbeddedImage) _warnings |= ImageWarnings.SvgEmbeddedImage;
             }
         }
-        return new(document.ToBytes(), _warnings);
+        var prepared = document.ToBytes();
+        return new(prepared, _warnings, SvgOmissions.Find(document, _matters));
     }
 
-    // Returns null if the image is unreadable. A browser draws the rest of the document in that case too.
-    private string? PrepareImage(byte[] content, int nesting)
+    private EmbeddedImage PrepareImage(byte[] content, int nesting)
     {
-        if (HeaderProbe.Read(content).Value is not { Format: not ImageFormat.Pdf } header) return null;
+        if (HeaderProbe.Read(content).Value is not { Format: not ImageFormat.Pdf } header) return Unreadable;
         try
         {
             if (header.Format != ImageFormat.Svg) return PrepareRaster(content, header);
-            return nesting < SvgDocument.NestingMax
-                ? DataUrl.Encode(Prepare(content, nesting + 1).Bytes, ImageFormat.Svg)
-                : null;
+            if (nesting == SvgDocument.NestingMax) return Unreadable;
+            var nested = Prepare(content, nesting + 1);
+            return new(DataUrl.Encode(nested.Bytes, ImageFormat.Svg), nested.Omission);
         }
         catch (VipsException exception) when (IsUnreadable(exception))
         {
-            return null;
+            return Unreadable;
         }
     }
 
@@ -75,35 +83,42 @@ internal sealed class SvgPreparer
         exception is not ImageDecodeException known
         || known.Failure is ConversionFailure.Damaged or ConversionFailure.UnsupportedFormat;
 
-    private string? PrepareRaster(byte[] content, ImageHeader header)
+    private EmbeddedImage PrepareRaster(byte[] content, ImageHeader header)
     {
         CheckLimits(header);
-        if (!ExternalCodecs.CanRead(header.Format)) return null;
-        using var source = SourceImage.Open(content, header, Transform.None, framesUsed: 1);
-        if (header.Format is ImageFormat.Png or ImageFormat.Jpeg && !source.IsOriented && !source.NeedsTransform)
-        {
-            // librsvg draws what it can of a damaged image, and reports nothing.
-            if (IsDamaged(source)) _warnings |= ImageWarnings.SvgEmbeddedImage;
-            return DataUrl.Encode(content, header.Format);
-        }
-        using var picture = Scaler.Scale(source, Transform.None);
-        var png = picture.Image.PngsaveBuffer(compression: 1, keep: Enums.ForeignKeep.None);
-        source.Verify();
-        return DataUrl.Encode(png, ImageFormat.Png);
+        if (!ExternalCodecs.CanRead(header.Format)) return Unreadable;
+        if (Encode(content, header) is { } url) return new(url, Omission: null);
+        if (ImageRepair.Apply(content, header) is not { } repaired) return Incomplete(content, header);
+        return Encode(repaired, header) is { } repairedUrl ? new(repairedUrl, null) : Incomplete(content, header);
     }
 
-    private static bool IsDamaged(SourceImage source)
+    // librsvg draws what it can of a damaged PNG or JPEG, and reports nothing.
+    private static EmbeddedImage Incomplete(byte[] content, ImageHeader header) =>
+        header.Format is ImageFormat.Png or ImageFormat.Jpeg
+            ? new(DataUrl.Encode(content, header.Format), SvgGap.EmbeddedImage)
+            : Unreadable;
+
+    // Returns a data URL, or null if the image is damaged.
+    private static string? Encode(byte[] content, ImageHeader header)
     {
         try
         {
-            using var image = source.Read(source.Width, source.Height);
-            _ = image.Avg();
+            using var source = SourceImage.Open(content, header, Transform.None, framesUsed: 1);
+            if (header.Format is ImageFormat.Png or ImageFormat.Jpeg && !source.IsOriented && !source.NeedsTransform)
+            {
+                using var image = source.Read(source.Width, source.Height);
+                _ = image.Avg();
+                source.Verify();
+                return DataUrl.Encode(content, header.Format);
+            }
+            using var picture = Scaler.Scale(source, Transform.None);
+            var png = picture.Image.PngsaveBuffer(compression: 1, keep: Enums.ForeignKeep.None);
             source.Verify();
-            return false;
+            return DataUrl.Encode(png, ImageFormat.Png);
         }
-        catch (VipsException)
+        catch (VipsException exception) when (IsUnreadable(exception))
         {
-            return true;
+            return null;
         }
     }
 
@@ -116,7 +131,9 @@ internal sealed class SvgPreparer
         if (_pixels <= pixelsMax) return;
         throw new ImageDecodeException(
             ConversionFailure.TooManyPixels,
-            FormattableString.Invariant(
-                $"The images embedded in the SVG have more than {pixelsMax:N0} pixels in total. Reduce their size."));
+            FormattableString.Invariant($"The images embedded in the SVG have more than {pixelsMax:N0} pixels in ")
+            + "total (Limits:PixelsMax and Limits:MemoryBytesMax). Reduce their size.");
     }
+
+    private sealed record EmbeddedImage(string Url, string? Omission);
 }

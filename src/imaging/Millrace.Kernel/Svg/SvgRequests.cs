@@ -4,8 +4,13 @@ using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Svg;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
+using NetVips;
 
 namespace Millrace.Kernel.Svg;
+
+/// <summary>A request whose SVG files are ready for rendering.</summary>
+/// <param name="IsIncomplete">Whether visible content will be missing, which the request accepts.</param>
+internal sealed record PreparedRequest(ConversionRequest Request, ImageWarnings Warnings, bool IsIncomplete);
 
 /// <summary>The steps of a conversion that apply only to SVG.</summary>
 internal static class SvgRequests
@@ -29,39 +34,56 @@ internal static class SvgRequests
             return ConversionOutcome.From(
                 ConversionFailure.OutputTooLarge, "The sanitized SVG is too large. Request another format.");
         }
+        var removed = document.Warnings.HasFlag(ImageWarnings.SvgForeignObject)
+            ? SvgPreparer.Prepare(request.Source.ToArray(), limits, reason => reason == SvgGap.Html).Omission
+            : null;
         var image = new ConvertedImage(
             bytes, ImageFormat.Svg, size.PixelWidth, size.PixelHeight, frames: 1, header, release: null)
         {
+            IsDamaged = Omissions.Accept(removed, request.Transform),
             Warnings = document.Warnings,
         };
         return ConversionOutcome.From(image, default);
     }
 
     /// <summary>Replaces an SVG source and an SVG watermark with the result of <see cref="SvgPreparer"/>.</summary>
-    /// <exception cref="ImageDecodeException">An SVG is damaged or exceeds a limit.</exception>
-    public static (ConversionRequest Request, ImageWarnings Warnings) Prepare(
-        ConversionRequest request, ImageHeader header, ImageLimits limits)
+    /// <exception cref="VipsException">An SVG is damaged, incomplete or exceeds a limit.</exception>
+    public static PreparedRequest Prepare(ConversionRequest request, ImageHeader header, ImageLimits limits)
     {
-        var warnings = ImageWarnings.None;
+        List<PreparedSvg> files = [];
         if (header.Format == ImageFormat.Svg)
         {
-            var source = SvgPreparer.Prepare(request.Source.ToArray(), limits);
-            (request, warnings) = (request with { Source = source.Bytes }, source.Warnings);
+            files.Add(Prepare(request.Source.ToArray(), request, limits));
+            request = request with { Source = files[0].Bytes };
         }
-        if (!request.Transform.HasImageWatermark()) return (request, warnings);
+        if (request.Transform.HasImageWatermark())
+        {
+            var marks = WatermarkImages.Unpack(request.Watermark.Span)
+                .ConvertAll(image => PrepareWatermark(image, request, limits));
+            request = request with { Watermark = WatermarkImages.Pack(marks.ConvertAll(mark => mark.Bytes)) };
+            files.AddRange(marks);
+        }
+        var warnings = files.Aggregate(ImageWarnings.None, (all, file) => all | file.Warnings);
+        return new(request, warnings, files.Exists(file => file.Omission is not null));
+    }
+
+    private static PreparedSvg PrepareWatermark(byte[] image, ConversionRequest request, ImageLimits limits)
+    {
+        if (HeaderProbe.DetectFormat(image) != ImageFormat.Svg) return new(image, ImageWarnings.None, Omission: null);
         try
         {
-            var marks = WatermarkImages.Unpack(request.Watermark.Span).ConvertAll(image =>
-                HeaderProbe.DetectFormat(image) == ImageFormat.Svg
-                    ? SvgPreparer.Prepare(image, limits)
-                    : new(image, default));
-            return (
-                request with { Watermark = WatermarkImages.Pack(marks.ConvertAll(mark => mark.Bytes)) },
-                marks.Aggregate(warnings, (all, mark) => all | mark.Warnings));
+            return Prepare(image, request, limits);
         }
         catch (ImageDecodeException error)
         {
             throw new ImageDecodeException(ConversionFailure.WatermarkUnreadable, "Invalid watermark. " + error.Reason);
         }
+    }
+
+    private static PreparedSvg Prepare(byte[] svg, ConversionRequest request, ImageLimits limits)
+    {
+        var prepared = SvgPreparer.Prepare(svg, limits, _ => request.Operation == KernelOperation.Convert);
+        Omissions.Accept(prepared.Omission, request.Transform);
+        return prepared;
     }
 }

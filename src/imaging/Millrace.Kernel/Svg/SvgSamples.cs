@@ -12,7 +12,8 @@ internal static class SvgSamples
         <!DOCTYPE svg PUBLIC "-//W3C//DTD SVG 1.1//EN" "svg11.dtd" [<!ENTITY a "var(--a)"><!ENTITY b SYSTEM "b">
         <!ENTITY % c "<!ELEMENT g (path|g)*>">%c;<!NOTATION d SYSTEM "d"><!ATTLIST path id ID #IMPLIED e (f|g) "f">]>
         <svg xmlns="http://www.w3.org/2000/svg" width="9" height="9">
-        <style>:root{--a:red}path{fill:&a;}</style><path d="M0 0h9v9z"/>&b;<image href="data:;base64,AA%3D%3D"/></svg>
+        <style>:root{--a:red}path{fill:&a;}</style><path d="M0 0h9v9z"/>&b;
+        <image width="0" href="data:;base64,AA%3D%3D"/></svg>
         """;
 
     /// <summary>A file whose header is valid and whose XML is not.</summary>

@@ -1,0 +1,67 @@
+using System.Text;
+
+namespace Millrace.Imaging.Svg;
+
+/// <summary>
+/// A drawing in which a shape stands for each <see cref="SvgGap"/>. If the color of those shapes affects the rendered
+/// image, a gap is visible. The renderer thus decides about styles, references, clipping and overlaps.
+/// </summary>
+public sealed class SvgPlaceholders
+{
+    private const string Mark = "data-millrace-gap";
+
+    private readonly SvgDocument _document;
+    private readonly SvgElement _style;
+    private readonly Dictionary<string, SvgElement> _ids = [];
+
+    /// <param name="document">A normalized document, which is modified and can no longer be drawn as it was.</param>
+    public SvgPlaceholders(SvgDocument document)
+    {
+        _document = document;
+        foreach (var element in document.Root.Flatten()) _ids.TryAdd(element.Get("id"), element);
+        Reasons = [.. document.Gaps.Select(gap => gap.Reason).Distinct()];
+        foreach (var gap in document.Gaps) Replace(gap).Attributes[GetMark(gap.Reason)] = "";
+        _style = document.Root.Append("style");
+    }
+
+    /// <summary>The distinct reasons of the gaps.</summary>
+    public List<string> Reasons { get; }
+
+    /// <summary>Returns the document with the shapes for one reason in a color.</summary>
+    public byte[] Paint(string reason, string color)
+    {
+        var css = new StringBuilder($"[{GetMark(reason)}]{{");
+        foreach (var property in (string[])["fill", "stroke", "stop-color", "flood-color"])
+            css.Append(property).Append(':').Append(color).Append("!important;");
+        _style.Children.Clear();
+        _style.Children.Add(css.Append('}').ToString());
+        return _document.ToBytes();
+    }
+
+    private string GetMark(string reason) => FormattableString.Invariant($"{Mark}{Reasons.IndexOf(reason)}");
+
+    private SvgElement Replace(SvgGap gap)
+    {
+        var element = gap.Element;
+        if (gap.Reason == SvgGap.Color) return element;
+        if (gap.Reason == SvgGap.TextPath) return ReplaceText(element);
+        element.Name = element.Name == "feImage" ? "feFlood" : "rect";
+        element.Attributes.Remove("requiredExtensions");
+        element.Attributes.TryAdd("width", "100%");
+        element.Attributes.TryAdd("height", "100%");
+        return element;
+    }
+
+    // A line as thick as the text follows the text's path.
+    private SvgElement ReplaceText(SvgElement textPath)
+    {
+        for (var text = textPath.Parent; text?.Name is "text" or "tspan" or "a"; text = text.Parent) text.Name = "g";
+        var id = textPath.Reference.TrimStart('#');
+        var path = id.Length > 0 ? _ids.GetValueOrDefault(id) : null;
+        textPath.Name = "path";
+        textPath.Attributes["d"] = path?.Get("d") ?? textPath.Get("path");
+        textPath.Attributes["transform"] = path?.Get("transform") ?? "";
+        textPath.Attributes["stroke-width"] = "1em";
+        return textPath;
+    }
+}

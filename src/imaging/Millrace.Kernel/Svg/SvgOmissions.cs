@@ -1,0 +1,36 @@
+using Millrace.Imaging.Svg;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
+using NetVips;
+
+namespace Millrace.Kernel.Svg;
+
+/// <summary>Decides whether the gaps of a drawing are visible, by rendering their placeholders in two colors.</summary>
+internal static class SvgOmissions
+{
+    private const int Side = 256;
+
+    /// <summary>Returns the reason of a visible gap, or null if there is none.</summary>
+    /// <param name="document">A normalized document, which is modified.</param>
+    /// <param name="matters">Selects the reasons to check.</param>
+    public static string? Find(SvgDocument document, Predicate<string> matters)
+    {
+        document.Gaps.RemoveAll(gap => !matters(gap.Reason));
+        if (document.Gaps.Count == 0) return null;
+        var placeholders = new SvgPlaceholders(document);
+        var bounds = new VectorArea(0, 0, document.Size.Width, document.Size.Height);
+        return placeholders.Reasons.Find(reason =>
+        {
+            var black = Render(placeholders.Paint(reason, "#000"), bounds);
+            var white = Render(placeholders.Paint(reason, "#fff"), bounds);
+            return !black.AsSpan().SequenceEqual(white);
+        });
+    }
+
+    private static byte[] Render(byte[] drawing, VectorArea bounds)
+    {
+        var window = new VectorWindow(Side, Side, new(0, 0, Side, Side));
+        using var image = SvgRenderer.Load(new SvgViewport(drawing, bounds).Show(window));
+        return image.WriteToMemory<byte>();
+    }
+}

@@ -1,0 +1,116 @@
+using ImageMagick;
+using Millrace.Imaging.Conversions;
+using Millrace.Kernel.Tests.Samples;
+using static Millrace.Kernel.Tests.Svg.SvgDrawings;
+
+namespace Millrace.Kernel.Tests.Svg;
+
+/// <summary>Tests that a drawing is rejected exactly if visible content would be missing.</summary>
+public sealed class SvgOmissionTests(Kernels kernels)
+{
+    private const string Curve = "<defs><path id='p' d='M0 30H96'/></defs>";
+    private const string Arc = "<text><textPath href='#p'>Logo</textPath></text>";
+    private const string Html = $"<foreignObject {Box}><div xmlns='http://www.w3.org/1999/xhtml'";
+    private const string Label = $"{Html}><b>Label</b></div></foreignObject>";
+    private const string Link = $"<image {Box} href='photo.png'/>";
+
+    private static readonly byte[] Photo = Raster.Noise(96, 48).Encode(MagickFormat.Jpeg);
+
+    private static readonly Dictionary<string, (byte[] Svg, string Feature)> Incomplete = new()
+    {
+        ["text on a path"] = (Create(Curve + Arc), "textPath"),
+        ["text in a symbol"] = (Create($"{Curve}<symbol id='s'>{Arc}</symbol><use href='#s'/>"), "textPath"),
+        ["label"] = (Create(Label), "foreignObject"),
+        ["label without a fallback"] = (Create($"<switch>{Label}</switch>"), "foreignObject"),
+        ["HTML background"] = (Create($"{Html} style='height:9px;background:red'/></foreignObject>"), "foreignObject"),
+        ["stroke color"] = (Create($"<rect {Box} fill='none' stroke='oklch(60% .2 30)'/>"), "oklch"),
+        ["path data"] = (Styled("[id=a]{d:path('M0 0H96V48Z')}", "<path id='a'/>"), "property d"),
+        ["linked image"] = (Create(Link), "another file"),
+        ["linked symbol"] = (Create("<use href='icons.svg#a'/>"), "another file"),
+        ["unreadable image"] = (Create(Embed(new byte[9])), "embedded image"),
+        ["truncated image"] = (Create(Embed(Photo[..(Photo.Length / 2)])), "embedded image"),
+        ["nested drawing"] = (Create(Embed(Create(Label), "image/svg+xml")), "foreignObject"),
+    };
+
+    private static readonly Dictionary<string, byte[]> Complete = new()
+    {
+        ["fallback"] = Create($"<switch>{Label}<rect width='9' height='9'/></switch>"),
+        ["empty label"] = Create($"{Html} style='backdrop-filter:blur(2px)'> </div></foreignObject>"),
+        ["only a style sheet"] = Create($"{Html}><style>b{{color:red}}</style></div></foreignObject>"),
+        ["hidden layer"] = Create($"{Curve}<g style='display:none'>{Arc}{Link}{Label}</g>"),
+        ["hidden by a class"] = Styled(".a{visibility:hidden}", $"{Curve}<g class='a'>{Arc}{Link}</g>"),
+        ["unused definition"] = Create($"{Curve}<defs>{Arc}{Embed(new byte[9])}</defs>"),
+        ["beside the page"] = Create($"{Curve}<g transform='translate(200)'>{Arc}{Link}</g>"),
+        ["covered template"] = Create($"{Link}<rect {Box} fill='red'/>"),
+        ["empty text"] = Create($"{Curve}<text><textPath href='#p'> </textPath></text>"),
+        ["fallback color"] = Create($"<rect {Box} fill='red' style='fill:color(display-p3 .92 .2 .14)'/>"),
+    };
+
+    public static TheoryData<string> IncompleteNames => [.. Incomplete.Keys];
+
+    [Theory]
+    [MemberData(nameof(IncompleteNames))]
+    public async Task Convert_WithMissingContent_NamesTheFeatureUnlessItIsAccepted(string name)
+    {
+        var (svg, feature) = Incomplete[name];
+
+        var rejected = await kernels.TryAsync(svg, "");
+        using var kept = (await kernels.TryAsync(svg, "on-damage=keep")).Image;
+
+        Assert.Equal(ConversionFailure.UnsupportedFormat, rejected.Failure);
+        Assert.Contains(feature, rejected.Reason, StringComparison.Ordinal);
+        Assert.True(kept is { IsDamaged: true, Warnings: not ImageWarnings.None });
+    }
+
+    [Fact]
+    public async Task Convert_WithAnIncompleteWatermark_IsRejected()
+    {
+        var outcome = await kernels.TryAsync(Photo, "watermark=upload", Create(Label));
+
+        Assert.Equal(ConversionFailure.WatermarkUnreadable, outcome.Failure);
+    }
+
+    [Fact]
+    public async Task Convert_WithAnEmbeddedFaultThatBrowsersIgnore_DrawsTheImage()
+    {
+        var scan = Photo.AsSpan().IndexOf<byte>([0xFF, 0xDA]);
+        byte[] padded = [.. Photo[..scan], 1, 2, 3, .. Photo[scan..]];
+
+        var (expected, found) = (Create(Embed(Photo)), Create(Embed(padded)));
+
+        Assert.Equal((await kernels.ConvertAsync(expected, "")).Bytes, (await kernels.ConvertAsync(found, "")).Bytes);
+    }
+
+    [Fact]
+    public async Task Sanitize_RejectsOnlyWhatItWouldRemove()
+    {
+        var rejected = await kernels.TryAsync(Create(Label), "format=svg");
+
+        Assert.Equal(ConversionFailure.UnsupportedFormat, rejected.Failure);
+        await kernels.ConvertAsync(Create(Label), "format=svg&on-damage=keep");
+        await kernels.ConvertAsync(Create(Curve + Arc), "format=svg");
+        await kernels.ConvertAsync(Complete["fallback"], "format=svg");
+    }
+
+    [Fact]
+    public async Task Inspect_WithMissingContent_Succeeds() => await kernels.DescribeAsync(Create(Label), new());
+
+    [Fact]
+    [Trait("Suite", "engines")]
+    public async Task Convert_WithoutVisibleLoss_MatchesChromium()
+    {
+        var drawings = Complete.Where(each => each.Key != "fallback").ToList();
+        var images =
+            drawings.Select(each => $"<img src='data:image/svg+xml;base64,{Convert.ToBase64String(each.Value)}'>");
+        var screen = Browser.TakeScreenshot(
+            "<body style='margin:0;line-height:0;background:#fff'>" + string.Join("<br>", images), 800, 800);
+
+        await kernels.ConvertAsync(Complete["fallback"], "");
+        foreach (var (row, (name, svg)) in drawings.Index())
+        {
+            var rendered = await kernels.RasterAsync(svg, "background=ffffff");
+            var mismatch = ImageComparison.FindMismatch(screen.Crop(0, row * 48, 96, 48), rendered, Tolerance.Rounding);
+            Assert.True(mismatch is null, $"{name}: {mismatch}");
+        }
+    }
+}
