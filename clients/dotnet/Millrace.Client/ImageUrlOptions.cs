@@ -22,8 +22,8 @@ public sealed record ImageUrlOptions
     public int? Quality { get; init; }
 
     /// <summary>
-    /// Text that changes the URL but not the image, such as the ETag of an original. After the source is replaced, a
-    /// new version keeps browsers and CDNs from showing their cached copy.
+    /// Text that changes the URL but not the image, such as <see cref="Original.Version"/>. Browsers and CDNs keep a
+    /// URL with a version for a year, so change the version when the source changes.
     /// </summary>
     public string? Version { get; init; }
 

@@ -5,6 +5,8 @@ namespace Millrace.Client;
 /// <summary>A stored original.</summary>
 public sealed record Original
 {
+    private const int VersionLength = 16;
+
     /// <summary>The path, such as <c>photos/a.jpg</c>.</summary>
     public required string Path { get; init; }
 
@@ -36,4 +38,12 @@ public sealed record Original
     /// <summary>The point that crops keep in view, or null if the original has none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FocalPoint? FocalPoint { get; init; }
+
+    /// <summary>
+    /// The value for <see cref="ImageUrlOptions.Version"/>. It changes with the content and with the focal point.
+    /// </summary>
+    [JsonIgnore]
+    public string Version => FocalPoint is { } point
+        ? FormattableString.Invariant($"{Sha256[..VersionLength]}-{point.X:F4}-{point.Y:F4}")
+        : Sha256[..VersionLength];
 }

@@ -1,3 +1,4 @@
+import type { Original } from "./originals.js";
 import { escape, parseBaseUrl, toBase64Url, toUtf8 } from "./text.js";
 
 const resizingTypes = { inside: "fit", cover: "fill", stretch: "force" };
@@ -14,8 +15,8 @@ export interface ImageUrlOptions {
   /** The output quality, from 1 to 100. */
   quality?: number | undefined;
   /**
-   * Text that changes the URL but not the image, such as the entity tag of an original. After the source is replaced,
-   * a new version keeps browsers and CDNs from showing their cached copy.
+   * Text that changes the URL but not the image, such as `versionOf(original)`. Browsers and CDNs keep a URL with a
+   * version for a year, so change the version when the source changes.
    */
   version?: string | undefined;
   expires?: Date | undefined;
@@ -47,6 +48,12 @@ export class ImageUrlBuilder {
   srcset(source: string, widths: readonly number[], options: ImageUrlOptions = {}): string {
     return formatSrcset([...new Set(widths)].map((width) => [width, this.url(source, resize(options, width))]));
   }
+}
+
+/** Returns the `version` for an original's URLs. It changes with the content and with the focal point. */
+export function versionOf({ sha256, focalPoint }: Pick<Original, "sha256" | "focalPoint">): string {
+  const point = focalPoint ? [focalPoint.x.toFixed(4), focalPoint.y.toFixed(4)] : [];
+  return [sha256.slice(0, 16), ...point].join("-");
 }
 
 /** A width and the URL of the image with that width. */

@@ -1,7 +1,7 @@
 // This entry point runs everywhere, including browsers. Code that needs a signing secret belongs in server.ts.
 export { type ConvertedImage, MillraceClient } from "./client.js";
 export { MillraceError, type Problem } from "./errors.js";
-export { type ImageHost, ImageUrlBuilder, type ImageUrlOptions } from "./image-urls.js";
+export { type ImageHost, ImageUrlBuilder, type ImageUrlOptions, versionOf } from "./image-urls.js";
 export type { Job, JobRequest, JobResult, Jobs } from "./jobs.js";
 export type { CopyOptions, FolderEntry, MoveOptions, Original, Originals } from "./originals.js";
 export type { FocalPoint, FocalPointOptions, UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { ImageUrlBuilder } from "../src/index.js";
+import { ImageUrlBuilder, versionOf } from "../src/index.js";
 import loader from "../src/next.js";
 import { ImageUrlSigner } from "../src/server.js";
 
@@ -19,6 +19,13 @@ test("the signature equals that of OpenSSL, and can be shortened", async () => {
   const signature = "aHEWPMTLxyzYX_NHxAIHdWEsKxKsqIRf0ZshbbsIFRc";
   assert.equal(await signer.url(source, { width: 300 }), `${baseUrl}/t/t-1/${signature}/w:300/${encoded}`);
   assert.equal(await short.url(source, { width: 300 }), `${baseUrl}/aHEWPMTL/w:300/${encoded}`);
+});
+
+test("an original's version changes with its content and its focal point", () => {
+  const sha256 = "0123456789abcdef".repeat(4);
+
+  assert.equal(versionOf({ sha256 }), "0123456789abcdef");
+  assert.equal(versionOf({ sha256, focalPoint: { x: 0.3, y: 1 } }), "0123456789abcdef-0.3000-1.0000");
 });
 
 test("a missing or malformed signing pair is rejected", () => {
