@@ -5,13 +5,13 @@ using Microsoft.Extensions.Configuration;
 namespace Millrace.Configuration;
 
 /// <summary>
-/// Parses the durations in settings: <c>90m</c>, <c>1h30m</c>, <c>hh:mm:ss</c> or <c>d.hh:mm:ss</c>. Up to release 0.4,
-/// they were read as a <see cref="TimeSpan"/>, for which both <c>24</c> and <c>24:00:00</c> are 24 days.
+/// Parses the durations in settings: <c>90m</c>, <c>1h30m</c>, <c>hh:mm:ss</c> or <c>d.hh:mm:ss</c>. A bare number
+/// is rejected, because people mean seconds and <see cref="TimeSpan"/> reads days.
 /// </summary>
 public static partial class Durations
 {
-    // The retention periods of release 0.4 keep their reading, because a shorter one would delete data. New settings
-    // do not belong here.
+    // An existing settings file can mean 24 days by 24:00:00 in these settings, as TimeSpan does. Reading hours instead
+    // would delete data, so the form is rejected. New settings do not belong here.
     private static readonly HashSet<string> RetentionNames = new(StringComparer.OrdinalIgnoreCase)
     {
         "Keep", "KeepDefault", "KeepMin", "KeepMax", "RecordKeep", "UploadKeep", "ReplacedKeep", "SharedKeep",
@@ -19,26 +19,21 @@ public static partial class Durations
         "PoisonAge",
     };
 
-    /// <summary>Returns the value of a setting, or null if the text is not a duration.</summary>
-    public static TimeSpan? Parse(string key, string text) => IsRetention(key)
-        ? ParseTimeSpan(text) ?? ParseParts(text)
-        : ParseParts(text) ?? ParseTimeSpan(text);
+    /// <summary>Returns the value of a setting, or null if the text is not a duration or is ambiguous.</summary>
+    public static TimeSpan? Parse(string key, string text) =>
+        DescribeAmbiguity(key, text) is null ? ParseParts(text) ?? ParseTimeSpan(text) : null;
 
     /// <summary>Returns the value of a text with units, such as <c>1h30m</c>, or null for any other text.</summary>
     public static TimeSpan? ParseUnits(string text) => WithUnits().IsMatch(text) ? ParseParts(text) : null;
 
-    /// <summary>Explains how a value is read if its author may have meant something else, or returns null.</summary>
+    /// <summary>Returns an error message if a text has two plausible readings, or null otherwise.</summary>
     public static string? DescribeAmbiguity(string key, string text)
     {
-        if (ParseTimeSpan(text) is not { Days: > 0 and var number } days) return null;
-        if (!text.Contains(':', StringComparison.Ordinal))
-            return $"'{text}' has no unit, so it means {number} days. Write a unit, such as {number}s or {number}d.";
-        if (ParseParts(text) is not { } hours) return null;
-        var (asDays, asHours) = ($"{days.TotalDays:0.##} days", $"{hours.TotalHours:0.##} hours");
-        var reading = IsRetention(key)
-            ? $"{asDays} in a retention period, not {asHours}"
-            : $"{asHours}, but up to release 0.4 it meant {asDays}";
-        return $"'{text}' means {reading}. Write a unit, such as {number}h or {number}d.";
+        if (long.TryParse(text, CultureInfo.InvariantCulture, out var number) && number != 0)
+            return $"'{text}' has no unit. Write {text.Trim()}s for seconds, or {text.Trim()}d for days";
+        if (!IsRetention(key) || !Clock().IsMatch(text.Trim()) || ParseParts(text) is not { Days: > 0 }) return null;
+        var first = text.Trim().Split(':')[0];
+        return $"'{text}' can mean hours or days. Write {first}h for hours, or {first}d for days";
     }
 
     private static bool IsRetention(string key) => RetentionNames.Contains(ConfigurationPath.GetSectionKey(key));

@@ -24,11 +24,19 @@ public static class SettingsBinder
         // The binder would read null as zero, which for a retention period deletes data.
         if (value is null && NeedsValue(type)) return [];
         if (value is not null && (type == typeof(TimeSpan) || type == typeof(TimeSpan?)))
-            value = Durations.Parse(section.Path, value)?.ToString() ?? value;
+            value = NormalizeDuration(section.Path, value);
         var children = section.GetChildren().SelectMany(child => Flatten(child, FindType(type, child.Key))).ToList();
 
         // The binder distinguishes an explicit null from a section that only has children.
         return value is null && children.Count > 0 ? children : children.Prepend(new(section.Path, value));
+    }
+
+    // The binder reports a text that is not a duration, but it would accept an ambiguous one.
+    private static string NormalizeDuration(string key, string text)
+    {
+        if (Durations.DescribeAmbiguity(key, text) is { } error)
+            throw new InvalidOperationException($"{key}: {error}.");
+        return Durations.Parse(key, text)?.ToString() ?? text;
     }
 
     private static bool NeedsValue(Type? type) =>

@@ -1,4 +1,3 @@
-using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -16,10 +15,7 @@ public sealed class DurationTests
     [Trait("Suite", "quick")]
     [InlineData("23:59:59", Day - 1)]
     [InlineData("1.00:00:00", Day)]
-    [InlineData("3600", 3_600 * Day)]
-    [InlineData("24:00:00", Day, 24 * Day)]
-    [InlineData("168:00:00", 7 * Day, 168 * Day)]
-    [InlineData("36:30:00", 36.5 * Hour)]
+    [InlineData("0", 0)]
     [InlineData("250ms", 0.25)]
     [InlineData("30s", 30)]
     [InlineData("90m", 1.5 * Hour)]
@@ -27,18 +23,21 @@ public sealed class DurationTests
     [InlineData("1.5h", 1.5 * Hour)]
     [InlineData("24h", Day)]
     [InlineData("7d", 7 * Day)]
-    public void AddSettings_ReadsDurationsAtAnyDepth(string text, double seconds, double? retentionSeconds = null)
+    public void AddSettings_ReadsDurationsAtAnyDepth(string text, double seconds)
     {
         var options = Bind(text);
 
         Assert.Equal(seconds, options.Ttl?.TotalSeconds);
         Assert.Equal(seconds, options.Items[0].Ttl?.TotalSeconds);
-        Assert.Equal(retentionSeconds ?? seconds, options.Keep.TotalSeconds);
+        Assert.Equal(seconds, options.Keep.TotalSeconds);
         Assert.Equal(text, options.Name);
     }
 
     [Theory]
     [Trait("Suite", "quick")]
+    [InlineData("3600")]
+    [InlineData(" 7 ")]
+    [InlineData("-1")]
     [InlineData("1M")]
     [InlineData("1h30")]
     [InlineData("h")]
@@ -52,8 +51,19 @@ public sealed class DurationTests
     [Trait("Suite", "quick")]
     public void AddSettings_WithNull_KeepsTheDefault() => Assert.Equal(new SampleOptions().Keep, Bind(null).Keep);
 
+    [Theory]
+    [Trait("Suite", "quick")]
+    [InlineData("24:00:00", Day)]
+    [InlineData("168:00:00", 7 * Day)]
+    [InlineData("36:30:00", 36.5 * Hour)]
+    public void Parse_WithMoreThan23Hours_RejectsOnlyRetentionPeriods(string text, double seconds)
+    {
+        Assert.Equal(seconds, Durations.Parse("Sample:Ttl", text)?.TotalSeconds);
+        Assert.Throws<InvalidOperationException>(() => Bind(text));
+    }
+
     [Fact]
-    public async Task Check_WarnsOnlyAboutAmbiguousDurations()
+    public async Task Check_RejectsAmbiguousDurationsAndShowsBothReadings()
     {
         using var data = new TemporaryDirectory();
         var file = data.Write("settings.json", """
@@ -62,16 +72,14 @@ public sealed class DurationTests
               "Archive:Store:S3:ConnectTimeout": "30s" }
             """u8.ToArray());
 
-        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(
             ["config", "check", "--settings", file], null, ("Pictures__Cache__SourceTtl", "90m"));
 
-        Assert.True(exitCode == 0, errors);
+        Assert.NotEqual(0, exitCode);
         Assert.Collection(
-            errors.TrimEnd().Split('\n'),
-            line => Assert.Matches("Edge:Jobs:KeepDefault.*24 days.*24 hours", line),
-            line => Assert.Matches("Pictures:Cache:StaleOnError.*48 hours.*48 days", line),
-            line => Assert.Matches("Pictures:Ttl.*3600 days", line));
-        Assert.DoesNotContain("all are valid", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
+            errors.TrimEnd().Split('\n').Where(line => line.Contains(file, StringComparison.Ordinal)),
+            line => Assert.Matches("Edge:Jobs:KeepDefault.*24h.*24d", line),
+            line => Assert.Matches("Pictures:Ttl.*3600s.*3600d", line));
     }
 
     private static SampleOptions Bind(string? text)

@@ -54,12 +54,8 @@ internal static partial class SettingsCheck
         return wrong;
     }
 
-    /// <summary>Returns a warning for each effective duration that has two plausible readings.</summary>
-    public static IEnumerable<string> FindAmbiguous(IEnumerable<ConfiguredSetting> given) =>
-        from setting in given.GroupBy(each => each.Key, StringComparer.OrdinalIgnoreCase).Select(Enumerable.Last)
-        let warning = DescribeAmbiguity(setting)
-        where warning is not null
-        select $"{setting.Key} ({setting.Origin}): {warning}";
+    /// <summary>Returns an error for each effective duration that has two plausible readings.</summary>
+    public static IEnumerable<string> FindAmbiguous(IEnumerable<ConfiguredSetting> given) => FindInvalid(given).Values;
 
     /// <summary>Returns the errors from the rules of the configured sections.</summary>
     public static IReadOnlyList<string> FindRuleViolations(IConfiguration configuration)
@@ -138,18 +134,14 @@ internal static partial class SettingsCheck
         if (setting.Value is null && known.Key.EndsWith(KnownSettings.IndexPlaceholder, StringComparison.Ordinal))
             return $"{setting.Key}: a list item cannot be null. Remove it or give it a value ({setting.Origin}).";
         if (setting.Value is null || (setting.Value.Length == 0 && !known.NeedsValue)) return null;
+        if (known.Type == typeof(TimeSpan) && Durations.DescribeAmbiguity(setting.Key, setting.Value) is { } error)
+            return $"{setting.Key}: {error} ({setting.Origin}).";
         if (ConvertValue(known, setting.Value) is not { } value)
             return $"{setting.Key}: '{setting.Value}' is not {DescribeType(known.Type)} ({setting.Origin}).";
         return known.Rules.FirstOrDefault(rule => !rule.IsValid(value)) is { } broken
             ? $"{FormatRuleError(broken, setting.Key)}, not '{setting.Value}' ({setting.Origin})."
-                + $" {DescribeAmbiguity(setting)}".TrimEnd()
             : null;
     }
-
-    private static string? DescribeAmbiguity(ConfiguredSetting setting) =>
-        setting.Value is { } text && KnownSettings.Find(setting.Key)?.Type == typeof(TimeSpan)
-            ? Durations.DescribeAmbiguity(setting.Key, text)
-            : null;
 
     private static string FormatRuleError(ValidationAttribute rule, string key)
     {

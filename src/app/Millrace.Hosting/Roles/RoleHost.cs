@@ -41,7 +41,6 @@ internal static partial class RoleHost
         var given = ConfiguredSetting.Read(builder.Configuration);
         foreach (var file in Settings.FindImplicitFiles(builder.Configuration)) LogImplicitFile(app.Logger, file);
         OverriddenSettings.Warn(app.Logger, given);
-        foreach (var warning in SettingsCheck.FindAmbiguous(given)) LogAmbiguous(app.Logger, warning);
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
         // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
         app.Services.GetService<MeterProvider>();
@@ -114,7 +113,4 @@ internal static partial class RoleHost
     [LoggerMessage(1082, LogLevel.Information,
         "Reading settings from {Path}. If it belongs to another application, start Millrace in another directory.")]
     private static partial void LogImplicitFile(ILogger log, string path);
-
-    [LoggerMessage(1083, LogLevel.Warning, "{Warning}")]
-    private static partial void LogAmbiguous(ILogger log, string warning);
 }

@@ -67,10 +67,7 @@ internal static class ConfigCommand
     {
         if (!isValid) return;
         var count = SettingsTable.Format(given, withDefaults: false).Count;
-        var warnings = SettingsCheck.FindAmbiguous(given).ToList();
-        foreach (var warning in warnings) Console.Error.WriteLine("millrace: warning: " + warning);
-        var verdict = warnings.Count == 0 ? "all are valid" : $"{warnings.Count} of them may not mean what you intend";
-        Console.Out.WriteLine($"{count} settings are configured, and {verdict}.");
+        Console.Out.WriteLine($"{count} settings are configured, and all are valid.");
         Console.Out.WriteLine("Files, connections and the requirements of each role are checked only at startup.");
     }
 }
