@@ -164,6 +164,7 @@ public sealed class TenantLimitsTests
         {
             var problem = await refused.ProblemAsync(413, "too-many-bytes");
             Assert.Equal("1000 bytes per image under the tenant's plan", problem.GetProperty("allowed").GetString());
+            Assert.Contains("bytesMax of the plan", $"{problem.GetProperty("detail")}", StringComparison.Ordinal);
         }
     }
 

@@ -27,7 +27,7 @@ public sealed class SourceCheckTests
         var verdict = SourceCheck.Check(new byte[1001], 1, Limits with { BytesMax = 1000 });
 
         Assert.Equal(new(null, ConversionFailure.TooManyBytes,
-            "The image is 1,001 bytes; the limit is 1,000 bytes."), verdict);
+            "The image is 1,001 bytes; the limit is 1,000 bytes (Limits:BytesMax)."), verdict);
     }
 
     [Fact]
@@ -59,7 +59,8 @@ public sealed class SourceCheckTests
         Assert.Equal(ConversionFailure.TooManyPixels, verdict.Failure);
         Assert.Equal(20_000, verdict.Header?.Width);
         Assert.Equal(
-            "The image has 400.0 million pixels (20000 × 20000); at most 50.0 million are allowed.", verdict.Reason);
+            "The image has 400.0 million pixels (20000 × 20000); at most 50.0 million are allowed (Limits:PixelsMax).",
+            verdict.Reason);
     }
 
     [Theory]
@@ -79,7 +80,8 @@ public sealed class SourceCheckTests
         var verdict = SourceCheck.Check(TestHeaders.Avif(TestHeaders.SpatialExtents(12_000, 12_000), 1), 1, Limits);
 
         Assert.Equal(
-            "The image has 144.0 million pixels (12000 × 12000); at most 50.0 million are allowed.", verdict.Reason);
+            "The image has 144.0 million pixels (12000 × 12000); at most 50.0 million are allowed (Limits:PixelsMax).",
+            verdict.Reason);
     }
 
     [Theory]
@@ -102,7 +104,7 @@ public sealed class SourceCheckTests
     {
         var file = TestHeaders.GifScreen(9, 9).Repeat(4000, TestHeaders.GifFrame(0, 0, 9, 9));
 
-        Assert.Equal("The image has 4,000 frames; at most 500 are allowed.",
+        Assert.Equal("The image has 4,000 frames; at most 500 are allowed (Limits:FramesMax).",
             SourceCheck.Check(file, int.MaxValue, Limits).Reason);
     }
 
@@ -116,7 +118,8 @@ public sealed class SourceCheckTests
 
         Assert.Equal(ConversionFailure.TooManyPixels, all.Failure);
         Assert.Equal(
-            "The image has 201.0 million pixels (201 × 1000 × 1000); at most 200.0 million are allowed.", all.Reason);
+            "The image has 201.0 million pixels (201 × 1000 × 1000); at most 200.0 million are allowed "
+            + "(Limits:PixelsAllFramesMax).", all.Reason);
         Assert.Null(fewer.Failure);
     }
 

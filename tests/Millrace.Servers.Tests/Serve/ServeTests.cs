@@ -87,7 +87,7 @@ public sealed class ServeTests(SharedProcess shared) : IClassFixture<SharedProce
                 ("cut-avif", (422, "damaged")), ("wide-png", (422, "too-many-pixels")),
             }.Select(bad => (bad.Item1, BadImage.Named(bad.Item1), bad.Item2)),
             ("lying-png", BadImage.WidePng(65_535, 512), (422, "damaged")),
-            ("too-long", new byte[(32 << 20) + 1], (413, "too-many-bytes")),
+            ("too-long", new byte[(128 << 20) + 1], (413, "too-many-bytes")),
         ];
 
         foreach (var (name, image, problem) in all)

@@ -30,7 +30,7 @@ public sealed class ImageUrlTests
     [InlineData("msr:10", 5, 10_000_000, 10_000_000)]
     [InlineData("msr:10/mafr:0.5", 1, 10_000_000, 10_000_000)]
     [InlineData("msr:10/mafr:0.5", 5, 500_000, 1_000_000_000)]
-    [InlineData("msr:1000", 1, 200_000_000, 1_000_000_000)]
+    [InlineData("msr:1000", 1, 270_000_000, 1_000_000_000)]
     public void PixelLimits_CanOnlyLowerServerLimits(string options, int frames, long pixels, long all)
     {
         var limits = Read(options).Limits.Restrict(Server, new ImageHeader(ImageFormat.Gif, 10, 10, frames));

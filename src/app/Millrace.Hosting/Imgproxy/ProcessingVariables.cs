@@ -93,7 +93,7 @@ internal static class ProcessingVariables
             "Maximum resolution of a source image, in megapixels. Capped at 1,000."),
         new("MAX_SRC_FILE_SIZE", Limit("Limits:BytesMax", 1 << 30),
             "Maximum size of a source image, in bytes. Capped at 1 GiB. If the value is 0, Millrace's default "
-            + "limit of 32 MiB applies."),
+            + "limit applies."),
         new("MAX_RESULT_DIMENSION", MapResultDimension,
             "Maximum width and height of a result, in pixels, or 0 for no limit. A larger result is scaled "
             + "down. A URL that raises the limit with `mrd` is rejected."),

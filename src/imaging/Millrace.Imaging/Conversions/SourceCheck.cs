@@ -37,7 +37,8 @@ public static class SourceCheck
         if (source.Length > limits.BytesMax)
         {
             return new(null, ConversionFailure.TooManyBytes,
-                FormatInvariant($"The image is {source.Length:N0} bytes; the limit is {limits.BytesMax:N0} bytes."));
+                FormatInvariant($"The image is {source.Length:N0} bytes; the limit is {limits.BytesMax:N0} bytes ")
+                + "(Limits:BytesMax).");
         }
         if (!limits.AllowVideo && VideoProbe.DetectFormat(source) is not null
             && HeaderProbe.DetectFormat(source) is { } format && format.IsVideo())
@@ -63,27 +64,29 @@ public static class SourceCheck
         if (header.GetPixelCount(frames) > limits.PixelsAllFramesMax) return TooManyPixelsInAll(header, frames, limits);
         if (frames > limits.FramesMax)
         {
-            return new(header, ConversionFailure.TooManyFrames,
-                FormatInvariant($"The image has {frames:N0} frames; at most {limits.FramesMax:N0} are allowed."));
+            return new(header, ConversionFailure.TooManyFrames, FormatInvariant(
+                $"The image has {frames:N0} frames; at most {limits.FramesMax:N0} are allowed (Limits:FramesMax)."));
         }
         return header.Scans > limits.ScansMax
-            ? new(header, ConversionFailure.TooManyScans,
-                FormatInvariant($"The JPEG has {header.Scans:N0} scans; at most {limits.ScansMax:N0} are allowed."))
+            ? new(header, ConversionFailure.TooManyScans, FormatInvariant(
+                $"The JPEG has {header.Scans:N0} scans; at most {limits.ScansMax:N0} are allowed (Limits:ScansMax)."))
             : new(header, null, "");
     }
 
     private static SourceCheckResult TooManyPixels(ImageHeader header, ImageLimits limits) =>
-        TooManyPixels(header, "", header.PixelsPerFrame, limits.PixelsMax);
+        TooManyPixels(header, "", header.PixelsPerFrame, limits.PixelsMax, "Limits:PixelsMax");
 
     private static SourceCheckResult TooManyPixelsInAll(ImageHeader header, int frames, ImageLimits limits) =>
         TooManyPixels(
-            header, FormatInvariant($"{frames:N0} × "), header.GetPixelCount(frames), limits.PixelsAllFramesMax);
+            header, FormatInvariant($"{frames:N0} × "), header.GetPixelCount(frames), limits.PixelsAllFramesMax,
+            "Limits:PixelsAllFramesMax");
 
-    private static SourceCheckResult TooManyPixels(ImageHeader header, string frames, long pixels, long pixelsMax)
+    private static SourceCheckResult TooManyPixels(
+        ImageHeader header, string frames, long pixels, long pixelsMax, string setting)
     {
         var found = $"The image has {FormatPixelCount(pixels)} pixels ({frames}{header.Width} × {header.Height})";
         return new(header, ConversionFailure.TooManyPixels,
-            $"{found}; at most {FormatPixelCount(pixelsMax)} are allowed.");
+            $"{found}; at most {FormatPixelCount(pixelsMax)} are allowed ({setting}).");
     }
 
     private static ConversionFailure ToConversionFailure(ProbeFailure failure) => failure switch

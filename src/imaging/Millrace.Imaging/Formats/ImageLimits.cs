@@ -10,11 +10,15 @@ public sealed record ImageLimits
 {
     public const string Section = "Limits";
 
+    // An edge buffers request bodies in a quarter of its memory.
+    private static readonly long BytesMaxDefault =
+        Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8, 32L << 20, 128L << 20);
+
     /// <summary>
-    /// Maximum file size of a source image in bytes. Range: 1 byte to 1 GiB. Default: 32 MiB, which is 128 times the
-    /// average image of 256 KB.
+    /// Maximum file size of a source image in bytes. Workers need at least the value of the edges. Range: 1 byte to
+    /// 1 GiB. Default: 128 MiB, or an eighth of the available memory if that is less, but at least 32 MiB.
     /// </summary>
-    [Range(1L, 1L << 30)] public long BytesMax { get; init; } = 32 * 1024 * 1024;
+    [Range(1L, 1L << 30)] public long BytesMax { get; init; } = BytesMaxDefault;
 
     /// <summary>
     /// Whether MP4, MOV, WebM and Matroska sources are accepted and give a still. Requires FFmpeg's libraries. Set it
@@ -24,10 +28,10 @@ public sealed record ImageLimits
 
     /// <summary>
     /// Maximum number of pixels in one frame of a source image. Processing time grows with the pixel count; memory is
-    /// limited separately by <see cref="MemoryBytesMax"/>. Range: 1 to 1 billion. Default: 200 million, which covers
-    /// the largest phone cameras.
+    /// limited separately by <see cref="MemoryBytesMax"/>. Range: 1 to 1 billion. Default: 270 million, which covers
+    /// the largest phone cameras and 16,384 × 16,384 pixels.
     /// </summary>
-    [Range(1L, 1_000_000_000L)] public long PixelsMax { get; init; } = 200_000_000;
+    [Range(1L, 1_000_000_000L)] public long PixelsMax { get; init; } = 270_000_000;
 
     /// <summary>
     /// Maximum number of source frames that a transform may process. Range: 1 to 100,000. Default: 10,000.

@@ -81,16 +81,34 @@ internal static class PlanErrors
         };
     }
 
-    /// <summary>Adds the plan's limit to an image size error if that limit is stricter than the service's.</summary>
+    /// <summary>Makes an image size error name the plan if its limit is stricter, or else the setting.</summary>
     public static Problem WithPlanLimit(Problem problem, ImageLimits service, TenantLimits? plan)
     {
-        if (plan is null) return problem;
-        if (problem.Kind == ProblemKinds.TooManyBytes && plan.BytesMax < service.BytesMax)
-            return problem with { Allowed = Text($"{plan.BytesMax} bytes per image under the tenant's plan") };
-        if (problem.Kind == ProblemKinds.TooManyPixels && plan.PixelsMax < service.PixelsAllFramesMax)
-            return problem with { Allowed = Text($"{plan.PixelsMax} pixels per image under the tenant's plan") };
-        return problem;
+        if (problem.Kind.Code == ProblemKinds.TooManyBytes.Code) return NameByteLimit(problem, service, plan);
+        if (problem.Kind != ProblemKinds.TooManyPixels || plan is null) return problem;
+        var renamed = problem;
+        if (plan.PixelsMax < service.PixelsMax) renamed = Rename(renamed, "Limits:PixelsMax", "pixelsMax");
+        if (plan.PixelsMax < service.PixelsAllFramesMax)
+            renamed = Rename(renamed, "Limits:PixelsAllFramesMax", "pixelsMax");
+        if (renamed == problem) return problem;
+        return renamed with { Allowed = Text($"{plan.PixelsMax} pixels per image under the tenant's plan") };
     }
+
+    // The code that reads a body knows only the lowest limit, which can also be that of a signed URL or a watermark.
+    private static Problem NameByteLimit(Problem problem, ImageLimits service, TenantLimits? plan)
+    {
+        var limit = Text($"is {GetEffectiveLimits(service, plan).BytesMax} bytes");
+        var detail = problem.Detail.Replace($"{limit}.", $"{limit} (Limits:BytesMax).", StringComparison.Ordinal);
+        problem = problem with { Detail = detail };
+        if (plan is null || plan.BytesMax >= service.BytesMax) return problem;
+        return Rename(problem, "Limits:BytesMax", "bytesMax") with
+        {
+            Allowed = Text($"{plan.BytesMax} bytes per image under the tenant's plan"),
+        };
+    }
+
+    private static Problem Rename(Problem problem, string setting, string field) =>
+        problem with { Detail = problem.Detail.Replace(setting, $"{field} of the plan", StringComparison.Ordinal) };
 
     private static TimeSpan WholeSeconds(TimeSpan wait) =>
         TimeSpan.FromSeconds(Math.Max(1, Math.Ceiling(wait.TotalSeconds)));

@@ -22,8 +22,9 @@ internal static class SourceResponseReader
         var source = ReadIntegerHeader(response, WorkerProtocolHttp.SourceBytes);
         var remaining = ReadIntegerHeader(response, WorkerProtocolHttp.RemainingMs);
         var watermark = total - source;
-        var isSound = remaining is not null
-            && source >= 0 && source <= limits.BytesMax && watermark >= 0 && watermark <= limits.BytesMax;
+        if (source > limits.BytesMax || watermark > limits.BytesMax)
+            throw new IOException("The image exceeds this worker's Limits:BytesMax. Set it to the edges' value.");
+        var isSound = remaining is not null && source >= 0 && watermark >= 0;
         if (!isSound)
         {
             throw new IOException(

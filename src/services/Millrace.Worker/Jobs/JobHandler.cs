@@ -34,6 +34,8 @@ internal sealed partial class JobHandler(
     // run.
     private readonly LaneLimiter _held = new(options.Value.GetHeldMax(slots.KernelCount) + 1);
 
+    private readonly LargeSourceGate _largeSources = new(slots.KernelCount);
+
     /// <summary>Processes a lease and returns how it should end.</summary>
     /// <param name="lease">A lease from the bulk lane.</param>
     /// <param name="stopping">Requeues the job, unless a kernel is already converting its image.</param>
@@ -114,6 +116,7 @@ internal sealed partial class JobHandler(
     {
         try
         {
+            using var memory = await _largeSources.EnterAsync(job.Record.Source.Bytes, wait);
             var made = await conversion.ConvertAsync(job, place, wait);
             return made.Failure is { } failure
                 ? await HandleServiceFailureAsync(lease, job, failure, wait)

@@ -18,7 +18,7 @@ public sealed record JobOptions
     /// <summary>
     /// Maximum number of jobs that this worker processes concurrently. The value should exceed the number of kernels,
     /// because jobs also wait for the object store (about 25 ms per write on a busy disk). Each job holds its source
-    /// image in memory, so memory use can reach this value times <c>Limits:BytesMax</c>. Range: 1 to 1,000. Default: 8
+    /// image in memory. Only one source per kernel can exceed 32 MiB. Range: 1 to 1,000. Default: 8
     /// per processor or 2 per kernel, whichever is more.
     /// </summary>
     [Range(1, 1_000)] public int? HeldMax { get; init; }

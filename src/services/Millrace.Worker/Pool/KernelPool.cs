@@ -258,7 +258,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         var what = request.Source.Length > _limits.BytesMax ? "image" : "watermark";
         return ConversionOutcome.From(
             ConversionFailure.TooManyBytes,
-            FormattableString.Invariant($"The {what} exceeds the size limit of {_limits.BytesMax:N0} bytes."));
+            FormattableString.Invariant($"The {what} exceeds {_limits.BytesMax:N0} bytes (Limits:BytesMax)."));
     }
 
     private async Task<(QueuePermit? Place, ConversionFailure Refusal)> EnterAsync(CancellationToken cancellationToken)
