@@ -10,6 +10,9 @@ namespace Millrace.Urls;
 /// </summary>
 public interface ISourceLayout
 {
+    /// <summary>Whether the layout selects or turns an area that the URL names, instead of only resizing.</summary>
+    bool EditsContent => true;
+
     /// <summary>Returns the transform with the geometry for an oriented source of the given dimensions.</summary>
     Transform Apply(Transform transform, int width, int height);
 }

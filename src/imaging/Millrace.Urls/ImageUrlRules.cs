@@ -106,9 +106,9 @@ public sealed record ImageUrlRules
     /// <summary>The replacements applied to each source URL, in order, before the base URL is added.</summary>
     public IReadOnlyList<SourceReplacement> Replacements { get; init; } = [];
 
-    /// <summary>Returns these rules with further presets, which replace those of the same name.</summary>
+    /// <summary>Returns these rules with the presets that the site has saved.</summary>
     public ImageUrlRules AddPresets(IReadOnlyDictionary<string, string> presets) =>
-        this with { Presets = presets.UnionBy(Presets, preset => preset.Key).ToDictionary() };
+        this with { Presets = Imgproxy.SavedPresets.Merge(Presets, presets) };
 
     /// <summary>Returns the only server rules that tenants inherit.</summary>
     public ImageUrlRules GetInheritedRules() => Default with

@@ -1,3 +1,4 @@
+using Millrace.Core.Identity;
 using Millrace.Management.Audit;
 using Millrace.Management.Budgets;
 using Millrace.Management.Discovery;
@@ -17,9 +18,11 @@ namespace Millrace.Management;
 internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
     PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time, TenantNames names,
-    OperatorTokens tokens, ReportEndpoints reports, BudgetEndpoints budgets, TenantListEndpoint list)
+    OperatorTokens tokens, ReportEndpoints reports, BudgetEndpoints budgets, TenantListEndpoint list, SiteTenant site,
+    Lazy<EdgeUrlSettings> edge)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
+    private readonly ExtrasEndpoints _extras = new(extras, tenants, site, new(() => edge.Value.Rules));
 
     /// <summary>Maps both the operator endpoints and the tenant self-service endpoints.</summary>
     public void Map(RouteTable routes)
@@ -28,7 +31,7 @@ internal sealed class ManagementApi(
         _tenants.Map(routes);
         identities.MapOperatorEndpoint(routes);
         MapTenantResources(routes, TenantRoute.Admin);
-        new ExtrasEndpoints(extras, tenants).MapOperatorOnly(routes);
+        _extras.MapOperatorOnly(routes);
         new PlanEndpoints(plans).Map(routes);
         reports.MapStatus(routes);
         new AuditEndpoints(audit, names).Map(routes);
@@ -53,6 +56,6 @@ internal sealed class ManagementApi(
         budgets.Map(routes, at);
         new SigningPairEndpoints(extras).Map(routes, at);
         new WebhookConfigEndpoints(extras).Map(routes, at);
-        new ExtrasEndpoints(extras, tenants).Map(routes, at);
+        _extras.Map(routes, at);
     }
 }

@@ -20,7 +20,6 @@ internal sealed class SiteServer : IAsyncDisposable
 
     private const string Key = "000102030405060708090a0b0c0d0e0f";
 
-    private readonly TemporaryDirectory _images = new();
     private readonly HttpClient _admin = new();
     private Service _service = null!;
 
@@ -31,16 +30,20 @@ internal sealed class SiteServer : IAsyncDisposable
     /// <summary>The path prefix of the tenant <c>first</c>.</summary>
     public string Prefix { get; private set; } = "";
 
+    /// <summary>The directory of <c>local:///</c>.</summary>
+    public TemporaryDirectory Images { get; } = new();
+
     /// <summary>A client that sends the tenant's API key.</summary>
     public HttpClient Client => _service.Client;
 
     /// <param name="pictures">Further members of the section <c>Pictures</c>.</param>
-    public static async Task<SiteServer> StartAsync(string pictures)
+    public static async Task<SiteServer> StartAsync(string pictures, bool hasSettingsPair = true)
     {
         var server = new SiteServer();
         try
         {
-            await server.ConfigureAsync(pictures);
+            var pair = $$""" "SigningPairs": [{ "Key": "{{SettingsPair.Key}}", "Salt": "{{SettingsPair.Salt}}" }], """;
+            await server.ConfigureAsync(hasSettingsPair ? pair + pictures : pictures);
             return server;
         }
         catch
@@ -80,15 +83,27 @@ internal sealed class SiteServer : IAsyncDisposable
     public Task UntilAsync(string url, int status) =>
         Wait.UntilAsync(async () => (await GetAsync(url)).Status == status, $"{url} returns {status}");
 
-    /// <summary>Calls the admin API at a path below <c>tenants</c>.</summary>
+    /// <summary>Calls the admin API at a path below <c>tenants</c>, and asserts success.</summary>
     public async Task<JsonNode> AdminAsync(HttpMethod method, string path, object? body = null)
+    {
+        var reply = await SendToAdminAsync(method, path, body);
+        Assert.True(reply.Status < 300, $"{path}: {reply.Text}");
+        return reply.Json;
+    }
+
+    public async Task<SiteReply> SendToAdminAsync(HttpMethod method, string path, object? body)
     {
         using var request = new HttpRequestMessage(method, "tenants" + path);
         request.Content = body is null ? null : JsonContent.Create(body);
         if (method == HttpMethod.Put) request.Headers.Add("If-Match", "*");
-        var reply = await ReadAsync(_admin.SendAsync(request, Cancel));
-        Assert.True(reply.Status < 300, $"{path}: {reply.Text}");
-        return JsonNode.Parse(reply.Text)!;
+        return await ReadAsync(_admin.SendAsync(request, Cancel));
+    }
+
+    /// <summary>Stores an original of the tenant whose key <see cref="Client"/> sends.</summary>
+    public async Task PutOriginalAsync(string path, byte[] file)
+    {
+        using var content = new ByteArrayContent(file);
+        Assert.Equal(201, (await ReadAsync(Client.PutAsync("/v1/originals/" + path, content, Cancel))).Status);
     }
 
     /// <summary>Makes <see cref="Client"/> send a new key of a tenant.</summary>
@@ -111,20 +126,19 @@ internal sealed class SiteServer : IAsyncDisposable
     {
         if (_service is not null) await _service.DisposeAsync();
         _admin.Dispose();
-        _images.Dispose();
+        Images.Dispose();
     }
 
     private async Task ConfigureAsync(string pictures)
     {
-        _images.Write("a.png", Origin.CreateImage(MagickFormat.Png));
+        Images.Write("a.png", Origin.CreateImage(MagickFormat.Png));
         _service = await Service.StartWithKeysAsync($$"""
             {
               "Metering": { "BatchInterval": "1s" },
               "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] },
               "Pictures": {
-                "SigningPairs": [{ "Key": "{{SettingsPair.Key}}", "Salt": "{{SettingsPair.Salt}}" }],
-                "Sources": { "Folder": "{{_images.Path}}" },
-                "Url": { "Presets": ["settings=w:10", "both=w:11"] },
+                "Sources": { "Folder": "{{Images.Path}}" },
+                "Url": { "Presets": ["settings=w:10", "blurred=w:11/bl:5"] },
                 {{pictures}}
               }
             }
@@ -135,10 +149,8 @@ internal sealed class SiteServer : IAsyncDisposable
         _admin.DefaultRequestHeaders.Authorization = new("Bearer", token.Trim());
         Prefix = "/t/" + (string)(await AdminAsync(HttpMethod.Get, "/first"))["id"]!;
         await SignInAsync("first");
-        using var image = new ByteArrayContent(Origin.CreateImage(MagickFormat.Png));
-        Assert.Equal(201, (await ReadAsync(Client.PutAsync("/v1/originals/a.png", image, Cancel))).Status);
-        await AdminAsync(
-            HttpMethod.Put, "/first/presets", new { presets = new { tenant = "width=20", both = "width=21" } });
+        await PutOriginalAsync("a.png", Origin.CreateImage(MagickFormat.Png));
+        await AdminAsync(HttpMethod.Put, "/first/presets", new { presets = new { tenant = "width=20" } });
         await AdminAsync(HttpMethod.Put, "/first/signing-pairs/tenant", new { key = Key, salt = Key });
 
         // The original is missing, so that no conversion is recorded.

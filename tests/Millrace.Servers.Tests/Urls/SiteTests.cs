@@ -75,7 +75,7 @@ public sealed class SiteTests
         string[] urls =
         [
             Sign(TenantPair, "pr:settings", Original), Sign(SettingsPair, "pr:tenant", Original),
-            Sign(TenantPair, "pr:both", LocalFile), server.Prefix + Sign(TenantPair, "w:30", Original),
+            Sign(TenantPair, "pr:tenant/w:21", LocalFile), server.Prefix + Sign(TenantPair, "w:30", Original),
         ];
 
         var replies = await Task.WhenAll(urls.Select(server.GetAsync));
@@ -83,9 +83,22 @@ public sealed class SiteTests
         Assert.Equal([10, 20, 21, 30], replies.Select(reply => reply.Width));
         Assert.Equal(urls.Length, await CountConversionsAsync(server));
         Assert.Equal(10, (await server.UploadAsync("preset=settings")).Width);
-        Assert.Equal(21, (await server.UploadAsync("preset=both")).Width);
+        Assert.Equal(20, (await server.UploadAsync("preset=tenant")).Width);
         await server.AdminAsync(HttpMethod.Post, "/first:suspend");
         await server.UntilAsync(urls[0], 403);
+    }
+
+    [Fact]
+    public async Task SavedPreset_WithTheNameOfOneInTheSettings_IsRejectedOnlyForTheSite()
+    {
+        await using var server = await StartAsync(Site);
+        await server.AdminAsync(HttpMethod.Post, "", new { name = "other", plan = "standard" });
+        var body = new { presets = new { blurred = "quality=60" } };
+
+        var forSite = await server.SendToAdminAsync(HttpMethod.Put, "/first/presets", body);
+
+        forSite.AssertError(400, "Pictures:Url:Presets");
+        Assert.Equal(200, (await server.SendToAdminAsync(HttpMethod.Put, "/other/presets", body)).Status);
     }
 
     [Fact]

@@ -20,6 +20,8 @@ internal sealed record CloudflareLayout : ISourceLayout
     /// <summary>Whether the fit mode is <c>scale-up</c>, which never reduces the image.</summary>
     public bool OnlyEnlarges { get; init; }
 
+    bool ISourceLayout.EditsContent => Trims();
+
     public bool Trims() => Trim != default || TrimWidth > 0 || TrimHeight > 0;
 
     public Transform Apply(Transform transform, int width, int height)

@@ -77,6 +77,8 @@ internal sealed record ImageSharpLayout : ISourceLayout
         Fill = Pads() ? new(FillKind.Color, Padding) : null,
     };
 
+    bool ISourceLayout.EditsContent => Crop is not null;
+
     public Transform Apply(Transform transform, int width, int height)
     {
         if (!CropsLast && Crop?.GetArea(width, height) is { } area)

@@ -91,6 +91,8 @@ internal sealed record ImgixLayout : ISourceLayout
     /// <summary>Sets the geometry without knowing the source's dimensions.</summary>
     public Transform Approximate(Transform transform) => Resize(transform, GetRequestedSize());
 
+    bool ISourceLayout.EditsContent => Area is not null || Angle != 0 || Zoom > 1;
+
     public Transform Apply(Transform transform, int width, int height)
     {
         var area = Area?.Resolve(width, height) ?? new(0, 0, width, height);

@@ -3,6 +3,7 @@ using Millrace.Core.Identity;
 using Millrace.Imaging.Dialects;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
+using Millrace.Urls;
 
 namespace Millrace.Management.Tenants;
 
@@ -10,7 +11,9 @@ namespace Millrace.Management.Tenants;
 /// The endpoints for a tenant's allowed sources, presets, host names, dialects and image URL settings. Each setting is
 /// read and replaced as a whole.
 /// </summary>
-internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository tenants)
+/// <param name="serverRules">The rules of the server's own URLs, which are read on first use.</param>
+internal sealed class ExtrasEndpoints(
+    ExtrasRepository extras, TenantRepository tenants, SiteTenant site, Lazy<ImageUrlRules> serverRules)
 {
     public void Map(RouteTable routes, TenantRoute at)
     {
@@ -90,10 +93,26 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
         return PutAsync(call, before => before with { Sources = sources }, tag => ToResponse(sources, tag));
     }
 
-    private async Task<ApiResponse> PutPresetsAsync(ApiRequest call, PresetsForm body) =>
-        body.Presets.Values.Contains(null!)
-        ? FieldProblem.Invalid("presets", "a preset is null", "a query string accepted by images:convert")
-        : await PutAsync(call, before => before with { Presets = body.Presets }, tag => ToResponse(body.Presets, tag));
+    private async Task<ApiResponse> PutPresetsAsync(ApiRequest call, PresetsForm body)
+    {
+        if (body.Presets.Values.Contains(null!))
+            return FieldProblem.Invalid("presets", "a preset is null", "a query string accepted by images:convert");
+        return await PutAsync(
+            call, before => ReplacePresets(call.Tenant, before, body.Presets), tag => ToResponse(body.Presets, tag));
+    }
+
+    // An unchanged preset is accepted, so that a name that the settings gained later does not block other changes.
+    private Result<TenantExtras, ManagementError> ReplacePresets(
+        string tenant, TenantExtras before, IReadOnlyDictionary<string, string> presets)
+    {
+        var changed = presets.Except(before.Presets).Select(preset => preset.Key);
+        if (tenant == site.Id && changed.FirstOrDefault(serverRules.Value.Presets.ContainsKey) is { } name)
+        {
+            return ManagementError.Invalid(
+                $"The preset '{name}' is defined in Pictures:Url:Presets. Choose another name, or change it there.");
+        }
+        return before with { Presets = presets };
+    }
 
     private Task<ApiResponse> PutImageSettingsAsync(ApiRequest call, PicturesForm body)
     {
@@ -137,11 +156,10 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     }
 
     private async Task<ApiResponse> PutAsync(
-        ApiRequest call, Func<TenantExtras, TenantExtras> edit, Func<string, ApiResponse> tell)
+        ApiRequest call, Func<TenantExtras, Result<TenantExtras, ManagementError>> edit, Func<string, ApiResponse> tell)
     {
         if (call.ReadIfMatch(out var version) is { } unmatched) return unmatched;
-        var outcome = await extras.UpdateAsync(
-            call.Caller.Actor, call.Tenant, before => edit(before), version, call.RequestAborted);
+        var outcome = await extras.UpdateAsync(call.Caller.Actor, call.Tenant, edit, version, call.RequestAborted);
         return !outcome.IsSuccess
             ? ManagementErrors.ToProblem(outcome.Error)
             : tell(VersionTag.Format(outcome.Value.Revision));
