@@ -1,6 +1,7 @@
 using CsCheck;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
+using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Tests;
@@ -25,6 +26,11 @@ internal static class DialectTesting
 
     public static ImageUrl ReadImage(this IUrlDialect dialect, string target, ImageUrlRules? rules = null) =>
         Assert.IsType<ParsedImageUrl>(dialect.Parse(target, Unsigned, rules ?? Local)).Url;
+
+    /// <summary>Parses a URL and enforces the mount's policy.</summary>
+    public static UrlParseResult Parse(
+        this DialectMount mount, string target, SigningPolicy signing, ImageUrlRules rules) =>
+        new MountPolicy(mount, rules, signing, UnsignedOriginals.All).Parse(target);
 
     public static Transform ResolveFor(this ImageUrl url, int width, int height) =>
         url.ResolveTransform(accept: null, new ImageHeader(ImageFormat.Jpeg, width, height));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Bench.SideBySide;
+using Millrace.Urls.Signing;
 
 namespace Millrace.Bench.Comparison;
 
@@ -99,13 +100,17 @@ internal sealed class Contender(RunningServer server, CompareJob job, LoadGenera
     {
         var (name, number) = (job.Photos[photo].Name, Interlocked.Increment(ref Requests));
         var source = job.Origin is null ? $"local:///{name}" : $"{job.Origin}{number}/{name}";
-        return new(server.Address, IsSharp
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $"/{name}?width={job.Width}&format={format}&quality={quality}&effort={Effort}{job.Options.Sharp}")
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"/unsafe/w:{job.Width}/f:{format}/q:{quality}{job.Options.Millrace}"
-                + $"/fq:heic:{1 + (number % 100)}:jxl:{1 + (number / 100 % 100)}/plain/{source}"));
+        var query = string.Create(
+            CultureInfo.InvariantCulture, $"width={job.Width}&format={format}&quality={quality}&effort={Effort}");
+        if (IsSharp) return new(server.Address, $"/{name}?{query}{job.Options.Sharp}");
+        var path = string.Create(
+            CultureInfo.InvariantCulture,
+            $"/w:{job.Width}/f:{format}/q:{quality}{job.Options.Millrace}"
+            + $"/fq:heic:{1 + (number % 100)}:jxl:{1 + (number / 100 % 100)}/plain/{source}");
+
+        // Only a signed URL keeps the metadata.
+        var keepsMetadata = path.Contains("/sm:0/", StringComparison.Ordinal);
+        var signature = keepsMetadata ? UrlSignature.Sign(path, RunningServer.Pair) : "unsafe";
+        return new(server.Address, $"/{signature}{path}");
     }
 }

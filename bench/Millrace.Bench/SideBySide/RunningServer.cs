@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Millrace.Engines;
+using Millrace.Imaging.Signing;
 
 namespace Millrace.Bench.SideBySide;
 
@@ -9,6 +10,9 @@ internal sealed class RunningServer(string name, ProcessStartInfo start, Uri add
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The signing pair of a server from <see cref="MillraceAsync"/>.</summary>
+    public static UrlSigningPair Pair { get; } = new("bench", "ab", "cd");
 
     /// <summary>The URL to which images are posted.</summary>
     public Uri Address => address;
@@ -22,12 +26,15 @@ internal sealed class RunningServer(string name, ProcessStartInfo start, Uri add
         BenchPaths paths, string query, CancellationToken cancellationToken, string? program = null)
     {
         var folder = Directory.CreateTempSubdirectory("millrace-bench-");
+        var settings = Path.Combine(folder.FullName, "settings.json");
+        File.WriteAllText(
+            settings, $$"""{ "Pictures": { "SigningPairs": [{ "Key": "{{Pair.Key}}", "Salt": "{{Pair.Salt}}" }] } }""");
         return StartAsync(
             "Millrace", program ?? paths.Service,
             port =>
             [
                 "serve", "--open", "--urls", $"http://127.0.0.1:{port}", "--images", paths.Images,
-                "--data", Path.Combine(folder.FullName, "data"),
+                "--data", Path.Combine(folder.FullName, "data"), "--settings", settings,
             ],
             "/v1/images:convert?" + query, folder, cancellationToken);
     }

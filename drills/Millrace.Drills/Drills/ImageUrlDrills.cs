@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Millrace.Drills.Checkers;
 using Millrace.Drills.Faults;
 using Millrace.Drills.History;
@@ -13,6 +14,14 @@ namespace Millrace.Drills.Drills;
 /// <summary>A drill for image URLs: faulty sources, caches and clients must not affect other requests.</summary>
 internal static class ImageUrlDrills
 {
+    // An unsigned URL gets a file that is not an image only if its dialect names the option raw.
+    private const string Dialects = """
+        { "dialects": [
+          { "name": "imgproxy", "sizes": ["*x*"] },
+          { "name": "imgproxy", "pathPrefix": "/files", "sizes": ["original"], "options": ["raw"] }
+        ] }
+        """;
+
     private const string HealthyOperation = "picture";
     private const string StuckOperation = "stuck picture";
     private const string UncachedOperation = "uncached picture";
@@ -163,6 +172,8 @@ internal static class ImageUrlDrills
         {
             var tenant = await region.Region.Management!.CreateTenantAsync(name, cancellationToken);
             await region.AllowSourcesAsync(tenant, sources, cancellationToken);
+            await region.Region.Management.PutAsync(
+                $"/admin/v1/tenants/{tenant}/dialects", JsonNode.Parse(Dialects)!.AsObject(), cancellationToken);
             return tenant;
         });
 

@@ -51,7 +51,7 @@ internal sealed class SlowReaders(Uri edge, Caller caller, TimeProvider time)
         using var client = new TcpClient { ReceiveBufferSize = BytesPerRead };
         await client.ConnectAsync(edge.Host, edge.Port, stop);
         var stream = client.GetStream();
-        var request = $"GET /t/{caller.Tenant}/unsafe/raw:1/plain/{source} HTTP/1.1\r\n"
+        var request = $"GET /t/{caller.Tenant}/files/unsafe/raw:1/plain/{source} HTTP/1.1\r\n"
             + $"Host: {edge.Authority}\r\nConnection: close\r\n\r\n";
         await stream.WriteAsync(Encoding.ASCII.GetBytes(request), stop);
         var buffer = new byte[BytesPerRead];

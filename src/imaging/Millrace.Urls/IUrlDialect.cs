@@ -31,12 +31,18 @@ public interface IUrlDialect
     IReadOnlyList<int> DefaultQualities => [];
 
     /// <summary>
-    /// Verifies and parses a URL. Invalid input never throws. The caller checks the expiration time and whether the
-    /// source is allowed.
+    /// Verifies and parses a URL. Invalid input never throws. The mount's policy then decides what the URL may do.
     /// </summary>
     /// <param name="target">The raw request target with its query, without path prefixes and the tenant prefix.</param>
     /// <param name="rules">The owner's rules. Relative sources start at <see cref="ImageUrlRules.BaseUrl"/>.</param>
     UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules);
+
+    /// <summary>
+    /// Returns the name of an ignored option if its vendor documents it as adding, hiding or moving content. Such a URL
+    /// is rejected. Returns null for an encoder hint, and for a name that the vendor does not know.
+    /// </summary>
+    /// <param name="ignored">An entry of <see cref="ImageUrl.IgnoredOptions"/>.</param>
+    string? FindContentOption(string ignored);
 
     /// <summary>Returns an unsigned example target that resizes an image in the <c>--images</c> directory.</summary>
     /// <param name="path">The percent-encoded path of the image, without a leading slash.</param>
@@ -68,21 +74,41 @@ public interface IUrlDialect
 /// <summary>The result of <see cref="IUrlDialect.Parse"/>.</summary>
 public abstract record UrlParseResult;
 
+/// <summary>A URL that its dialect has accepted.</summary>
+public abstract record ParsedUrl : UrlParseResult
+{
+    /// <summary>Whether a key has signed this URL. A trusted signature fits every URL, so it does not count.</summary>
+    public bool IsSigned { get; init; }
+
+    /// <summary>Every source that the URL names: its image, its fallback image and its watermarks.</summary>
+    public abstract IEnumerable<string> GetSources();
+}
+
 /// <summary>The URL requests an image.</summary>
-public sealed record ParsedImageUrl(ImageUrl Url) : UrlParseResult
+public sealed record ParsedImageUrl(ImageUrl Url) : ParsedUrl
 {
     /// <summary>The size to compare with the allowed sizes, or null to use the size in the transform.</summary>
     public RequestedSize? Size { get; init; }
 
     /// <summary>The quality to compare with the allowed qualities, or null to use those in <see cref="Url"/>.</summary>
     public int? Quality { get; init; }
+
+    public override IEnumerable<string> GetSources()
+    {
+        yield return Url.Source;
+        if (Url.FallbackSource is { } fallback) yield return fallback;
+        foreach (var watermark in Url.WatermarkSources ?? []) yield return watermark;
+    }
 }
 
 /// <summary>The size that a URL requests, in device pixels. A dimension is 0 if the URL does not set it.</summary>
 public readonly record struct RequestedSize(int Width, int Height);
 
 /// <summary>The URL requests the metadata of an image.</summary>
-public sealed record ParsedInfoUrl(InfoUrl Url) : UrlParseResult;
+public sealed record ParsedInfoUrl(InfoUrl Url) : ParsedUrl
+{
+    public override IEnumerable<string> GetSources() => [Url.Source];
+}
 
 /// <summary>The URL is malformed, or has an option that is not allowed.</summary>
 public sealed record InvalidUrl(ImageUrlError Error) : UrlParseResult;
@@ -90,5 +116,8 @@ public sealed record InvalidUrl(ImageUrlError Error) : UrlParseResult;
 /// <summary>The URL's signature is missing or wrong.</summary>
 public sealed record InvalidSignature : UrlParseResult;
 
-/// <summary>The URL is accepted without a signature, but names a source that requires one.</summary>
+/// <summary>The URL is accepted without a signature, but names an original that is not published.</summary>
 public sealed record SignatureRequired : UrlParseResult;
+
+/// <summary>The URL names a source outside its mount.</summary>
+public sealed record SourceOutsideMount(string Source, bool IsEncrypted) : UrlParseResult;

@@ -35,6 +35,9 @@ public sealed record ImageUrlRules
     /// <summary>The mount's own list of options, which applies in addition, or null if it has none.</summary>
     public OptionAllowList? MountOptions { get; init; }
 
+    /// <summary>The options that the mount ignores if they cannot be applied. Default: none.</summary>
+    public IReadOnlyList<string> IgnoredOptions { get; init; } = [];
+
     /// <summary>
     /// The formats that the Accept header can select if the URL has no format, in order of preference. Default: none.
     /// </summary>

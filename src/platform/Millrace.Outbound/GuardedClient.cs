@@ -18,7 +18,14 @@ public sealed partial class GuardedClient : IDisposable
     private const int IssuerRedirectsMax = 3;
     private static readonly TimeSpan IssuerTimeout = TimeSpan.FromSeconds(5);
 
+    private static readonly OutboundFault NoPublicAddress =
+        new(OutboundFaultKind.Refused, "The host has no public IP address.") { IsAddressForbidden = true };
+
     private readonly HttpMessageInvoker _http;
+
+    // Addresses are checked when a connection opens, so other calls must not reuse a connection to a private address.
+    private readonly HttpMessageInvoker _privateHttp;
+
     private readonly ConnectionSlots _slots;
     private readonly IssuerCache _issuers;
     private readonly TimeProvider _time;
@@ -31,7 +38,9 @@ public sealed partial class GuardedClient : IDisposable
         _slots = new ConnectionSlots(options.Value.ConnectionsPerHostMax);
         Rules = options.Value.ToRules();
         _issuers = new IssuerCache(time);
-        _http = new(HttpHandlers.CreateExternal(handler => Configure(handler, options.Value, resolve)));
+        _http = new(HttpHandlers.CreateExternal(handler => Configure(handler, options.Value, Rules, resolve)));
+        _privateHttp = new(HttpHandlers.CreateExternal(
+            handler => Configure(handler, options.Value, PrivateNetworks.AddTo(Rules), resolve)));
         if (Rules.Networks.Count > 0) LogNetworks(logger, string.Join(", ", Rules.Networks));
         if (Rules.AllowsHttp) LogHttp(logger);
         if (options.Value.AllowInvalidCertificates) LogCertificates(logger);
@@ -66,7 +75,18 @@ public sealed partial class GuardedClient : IDisposable
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _http.Dispose();
+        _privateHttp.Dispose();
+    }
+
+    private OutboundRules GetRules(OutboundCall call, string text)
+    {
+        var rules = call.Rules ?? Rules;
+        if (call.AllowsPrivate is not { } allows || !Uri.TryCreate(text, UriKind.Absolute, out var url)) return rules;
+        return allows(url) ? PrivateNetworks.AddTo(rules) : rules;
+    }
 
     private async Task<OutboundResult> FollowAsync(OutboundCall call, CancellationToken cancellationToken)
     {
@@ -75,7 +95,7 @@ public sealed partial class GuardedClient : IDisposable
         for (var redirects = 0; redirects <= call.RedirectsMax; redirects++)
         {
             var isRedirected = redirects > 0;
-            var verdict = OutboundUrl.Check(text, call.Rules ?? Rules);
+            var verdict = OutboundUrl.Check(text, GetRules(call, text));
             if (verdict.Value is not { } url) return OutboundResult.Failure(verdict.Error!.Kind, isRedirected);
             if (call.Allows?.Invoke(url) == false)
                 return OutboundResult.Failure(OutboundUrlError.HostNotListed, isRedirected);
@@ -145,7 +165,8 @@ public sealed partial class GuardedClient : IDisposable
         HttpResponseMessage? response = null;
         try
         {
-            response = await _http.SendAsync(request, cancellationToken);
+            var http = call.AllowsPrivate?.Invoke(url) == true ? _privateHttp : _http;
+            response = await http.SendAsync(request, cancellationToken);
             var content = await response.Content.ReadAsStreamAsync(cancellationToken);
             return new OutboundResponse(response, new LimitedStream(content, call.BodyBytesMax), slot);
         }
@@ -162,7 +183,7 @@ public sealed partial class GuardedClient : IDisposable
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)
         {
             if (cause is ForbiddenAddressException)
-                return OutboundResult.Failure(OutboundFaultKind.Refused, "The host has no public IP address.");
+                return new(null, NoPublicAddress);
             if (cause is AuthenticationException)
                 return OutboundResult.Failure(OutboundFaultKind.Tls, "The TLS handshake or certificate check failed.");
             if (cause is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData })
@@ -174,10 +195,11 @@ public sealed partial class GuardedClient : IDisposable
                 "The connection was interrupted, or the response was not valid HTTP.");
     }
 
-    private void Configure(SocketsHttpHandler handler, OutboundOptions options, ResolveHost resolve)
+    private void Configure(
+        SocketsHttpHandler handler, OutboundOptions options, OutboundRules rules, ResolveHost resolve)
     {
         // With a proxy, the client connects only to the proxy, which may have a private address.
-        var allows = options.Proxy is null ? Rules.Allows : (Func<IPAddress, bool>)(_ => true);
+        var allows = options.Proxy is null ? rules.Allows : (Func<IPAddress, bool>)(_ => true);
         var connector = new GuardedConnector(allows, options.AddressesMax, resolve, _time);
         handler.ConnectCallback = async (context, cancellationToken) =>
             await connector.ConnectToHostAsync(context.DnsEndPoint, cancellationToken);

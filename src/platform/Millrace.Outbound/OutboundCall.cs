@@ -44,6 +44,9 @@ public sealed record OutboundCall
     /// </summary>
     public Func<Uri, bool>? Allows { get; init; }
 
+    /// <summary>Selects the URLs and redirect targets that can have private addresses. Null selects none.</summary>
+    public Func<Uri, bool>? AllowsPrivate { get; init; }
+
     /// <summary>
     /// The maximum number of redirects to follow, from 0 to <see cref="RedirectsLimit"/>. If 0 (the default), a
     /// redirect is returned as the response.

@@ -20,8 +20,14 @@ public sealed class OutboundResult(OutboundResponse? response, OutboundFault? fa
 
     internal static OutboundResult Failure(OutboundFaultKind kind, string reason) => new(null, new(kind, reason));
 
-    internal static OutboundResult Failure(OutboundUrlError refusal, bool isRedirected) =>
-        new(null, new(OutboundFaultKind.Refused, refusal.GetMessage())) { IsRedirected = isRedirected };
+    internal static OutboundResult Failure(OutboundUrlError error, bool isRedirected)
+    {
+        var fault = new OutboundFault(OutboundFaultKind.Refused, error.GetMessage())
+        {
+            IsAddressForbidden = error == OutboundUrlError.AddressForbidden,
+        };
+        return new(null, fault) { IsRedirected = isRedirected };
+    }
 
     public void Dispose() => Response?.Dispose();
 }
@@ -63,7 +69,11 @@ public sealed class OutboundResponse : IDisposable
 /// <param name="Reason">
 /// A one-sentence message for the client that supplied the URL. Contains no internal details.
 /// </param>
-public sealed record OutboundFault(OutboundFaultKind Kind, string Reason);
+public sealed record OutboundFault(OutboundFaultKind Kind, string Reason)
+{
+    /// <summary>Whether the request was rejected because the host has no allowed IP address.</summary>
+    public bool IsAddressForbidden { get; init; }
+}
 
 /// <summary>The ways in which an outbound request can fail.</summary>
 public enum OutboundFaultKind

@@ -34,8 +34,7 @@ public sealed class DoctorTests
         await using var server = MillraceProcess.Serve(data.Path);
         using var client = await server.ConnectWithKeyAsync();
         using var mount = new StringContent(
-            """{"dialects": [{"name": "nextjs", "baseUrl": "original:///", "plainSources": true}]}""", Encoding.UTF8,
-            "application/json");
+            """{"dialects": [{"name": "nextjs", "baseUrl": "original:///"}]}""", Encoding.UTF8, "application/json");
         client.DefaultRequestHeaders.Add("If-Match", "*");
         using var put = await client.PutAsync("/v1/account/dialects", mount, TestContext.Current.CancellationToken);
         put.EnsureSuccessStatusCode();
@@ -43,7 +42,7 @@ public sealed class DoctorTests
         var (_, said) = await RunAsync("--data", data.Path);
 
         Assert.Matches("POOR mounts of the server: cloudflare .* Options, PlainSources[.]", said);
-        Assert.Matches("POOR mounts of t-.*: nextjs .* Sources[.]", said);
+        Assert.Matches("POOR mounts of t-.*: nextjs .* with PlainSources[.]", said);
     }
 
     [Fact]

@@ -47,7 +47,8 @@ public sealed class CacheHeaderBehaviorTests
         await using var edge = await StartAsync(("Pictures:PassCacheControl", passes));
         var source = edge.Origin.Put("a.png", OriginFile.Image(1, cacheControl));
 
-        foreach (var url in new[] { Url("w:20", source), Url("raw:1", source), "/info" + Url("size:1", source) })
+        string[] urls = [Url("w:20", source), SignedUrl("raw:1", source), "/info" + Url("size:1", source)];
+        foreach (var url in urls)
         {
             var full = await edge.GetAsync(url);
             var conditional = await edge.GetAsync(url, ("If-None-Match", full.Header("ETag")));

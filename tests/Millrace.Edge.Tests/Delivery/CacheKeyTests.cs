@@ -2,15 +2,19 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
+using Millrace.Urls;
 using Millrace.Urls.Imgproxy;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Tests.Delivery;
 
 public sealed class CacheKeyTests
 {
     private static readonly OwnerPolicy Owner = new(
-        new Caller("anna", null, KeyScopes.Convert, null, null), new([], 32), new() { AllowsLimits = true },
-        SourcePolicy.Server, new ImageLimits(), Fallback: null);
+        new Caller("anna", null, KeyScopes.Convert, null, null), MountPolicy.Closed, SourcePolicy.Server,
+        new ImageLimits(), Fallback: null);
+
+    private static readonly ImageUrlRules Rules = new() { AllowsLimits = true };
 
     [Fact]
     public void Compute_RequestsWithDifferentResults_HaveDifferentKeys()
@@ -41,7 +45,7 @@ public sealed class CacheKeyTests
         Assert.Equal(CacheKey.Compute(Create("w:1")), CacheKey.Compute(Create("w:1/" + option)));
 
     private static ImageRequest Create(string options) =>
-        new(Owner, ImageUrlReader.Read($"/s/{options}/plain/local:///a.png", Owner.Rules).Value!, "", "");
+        new(Owner, ImageUrlReader.Read($"/s/{options}/plain/local:///a.png", Rules).Value!, "", "");
 
     private static ImageRequest CreateInfo(string query) =>
         ImageRequest.ForInfo(Owner, InfoUrlReader.ReadQuery(query).Value!);

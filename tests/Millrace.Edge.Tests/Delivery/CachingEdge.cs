@@ -51,6 +51,9 @@ internal sealed class CachingEdge : IAsyncDisposable
     /// <summary>Returns an unsigned image URL. The source is in Base64, so the edge receives it unchanged.</summary>
     public static string Url(string options, string source) => $"/unsafe/{options}/{Base64(source)}";
 
+    public static string SignedUrl(string options, string source) =>
+        ImageUrlServer.Sign($"/{options}/{Base64(source)}");
+
     public static string Base64(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
 
     public Task<ImageReply> GetAsync(string path, params (string Name, string Value)[] headers) =>
@@ -100,5 +103,8 @@ internal sealed class CachingEdge : IAsyncDisposable
             return VersionEcho.ConvertAsync(request, cancellationToken);
         },
         services => services.AddSingleton(_time).AddSingleton(_rules),
-        [("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"), .. _settings]);
+        [
+            ("Pictures:Cache:Folder", _folder), ("Pictures:Cache:FreeBytesMin", "0"), .. ImageUrlServer.SigningPair,
+            .. _settings,
+        ]);
 }

@@ -32,7 +32,7 @@ public sealed class DeliveryFairnessTests
         {
             var bytes = new byte[FileBytes];
             new Random(number).NextBytes(bytes);
-            var url = Url("raw:1", edge.Origin.Put($"large{number}", new OriginFile(bytes)));
+            var url = SignedUrl("raw:1", edge.Origin.Put($"large{number}", new OriginFile(bytes)));
             stalled.Add((bytes, await client.GetAsync(url, HttpCompletionOption.ResponseHeadersRead, Cancel)));
             Assert.Equal(HttpStatusCode.OK, stalled[^1].Response.StatusCode);
         }

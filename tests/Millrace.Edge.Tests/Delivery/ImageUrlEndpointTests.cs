@@ -178,10 +178,11 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_RawOrSkipped_ReturnsSourceUnchanged()
     {
-        await using var server = await ImageUrlServer.StartAsync(Converters.Failing(ConversionFailure.Damaged));
+        await using var server = await ImageUrlServer.StartAsync(
+            Converters.Failing(ConversionFailure.Damaged), ImageUrlServer.SigningPair);
         server.Originals["/text.txt"] = "<svg/>"u8.ToArray();
 
-        using var raw = await server.GetAsync("/unsafe/raw:1/plain/local:///text.txt");
+        using var raw = await server.GetAsync(ImageUrlServer.Sign("/raw:1/plain/local:///text.txt"));
         using var skipped = await server.GetAsync("/unsafe/skp:png/w:5/plain/local:///photo.png");
         using var other = await server.GetAsync("/unsafe/skp:png/w:5/plain/local:///photo.png@jpg");
 
@@ -281,10 +282,10 @@ public sealed class ImageUrlEndpointTests
     [Fact]
     public async Task Get_RawImageInUnsupportedFormat_UsesMediaTypeOfExtension()
     {
-        await using var server = await ImageUrlServer.StartAsync();
+        await using var server = await ImageUrlServer.StartAsync(ImageUrlServer.SigningPair);
         server.Originals["/logo.svg"] = "<svg/>"u8.ToArray();
 
-        using var answer = await server.GetAsync("/unsafe/raw:1/plain/local:///logo.svg");
+        using var answer = await server.GetAsync(ImageUrlServer.Sign("/raw:1/plain/local:///logo.svg"));
 
         Assert.Equal("image/svg+xml", answer.Content.Headers.ContentType!.MediaType);
         Assert.Equal("inline; filename=\"logo.svg\"", Header(answer, "Content-Disposition"));

@@ -3,6 +3,7 @@ using Millrace.Core.Objects;
 using Millrace.Engines;
 using Millrace.Imaging.Conversions;
 using Millrace.Urls;
+using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Tests.Delivery;
 
@@ -10,6 +11,10 @@ namespace Millrace.Edge.Tests.Delivery;
 internal sealed class ImageUrlServer : IAsyncDisposable
 {
     private ImageUrlServer(EdgeServer edge, MemorySourceStore originals) => (Edge, Originals) = (edge, originals);
+
+    /// <summary>The settings with which the server accepts the URLs of <see cref="Sign"/>.</summary>
+    public static (string Key, string Value)[] SigningPair { get; } =
+        [("Pictures:SigningPairs:0:Key", "ab"), ("Pictures:SigningPairs:0:Salt", "cd")];
 
     public EdgeServer Edge { get; }
 
@@ -35,6 +40,8 @@ internal sealed class ImageUrlServer : IAsyncDisposable
             convert, null, null, [.. StubServer.Loopback, .. settings]);
         return new ImageUrlServer(edge, originals);
     }
+
+    public static string Sign(string path) => "/" + UrlSignature.Sign(path, new("test", "ab", "cd")) + path;
 
     /// <summary>Returns a callback that registers the given image URL rules.</summary>
     public static Action<IServiceCollection> With(ImageUrlRules rules) => services => services.AddSingleton(rules);

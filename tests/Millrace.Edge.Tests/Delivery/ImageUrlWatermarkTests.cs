@@ -36,14 +36,14 @@ public sealed class ImageUrlWatermarkTests
     }
 
     [Fact]
-    public async Task Get_WhenNoWatermarkIsConfigured_ServesImageWithoutOne()
+    public async Task Get_WhenNoWatermarkIsConfigured_RejectsTheOption()
     {
         await using var server = await ImageUrlServer.StartAsync();
 
         using var answer = await server.GetAsync("/unsafe/wm:1" + Photo);
         using var text = await server.GetAsync($"/unsafe/wm:1/wmt:{Base64("Anna")}{Photo}");
 
-        Assert.Equal("format=png&metadata=copyright&or-source=true", await answer.TextAsync());
+        await answer.ProblemAsync(404, "not-found");
         Assert.Contains("watermark=text:Anna", await text.TextAsync(), StringComparison.Ordinal);
     }
 

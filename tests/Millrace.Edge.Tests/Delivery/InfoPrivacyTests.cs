@@ -40,16 +40,19 @@ public sealed class InfoPrivacyTests
     }
 
     [Theory]
-    [InlineData(null, false)]
-    [InlineData("false", false)]
-    [InlineData("true", true)]
-    public async Task GetInfo_IncludesLocationOnlyIfEnabled(string? location, bool isIncluded)
+    [InlineData(null, true, false)]
+    [InlineData("false", true, false)]
+    [InlineData("true", true, true)]
+    [InlineData("true", false, false)]
+    public async Task GetInfo_IncludesLocationOnlyIfEnabledAndSigned(string? location, bool isSigned, bool isIncluded)
     {
+        (string, string)[] settings = location is null ? [] : [("Pictures:Info:Location", location)];
         await using var server = await ImageUrlServer.StartAsync(
-            (_, _) => Task.FromResult(CreateOutcome()), location is null ? [] : [("Pictures:Info:Location", location)]);
+            (_, _) => Task.FromResult(CreateOutcome()), [.. settings, .. ImageUrlServer.SigningPair]);
 
-        foreach (var url in new[] { Info, "/info/unsafe/exif:1:1/plain/local:///photo.png" })
+        foreach (var path in new[] { "/size:1/plain/local:///photo.png", "/exif:1:1/plain/local:///photo.png" })
         {
+            var url = "/info" + (isSigned ? ImageUrlServer.Sign(path) : "/unsafe" + path);
             var text = (await ImageReply.ReadAsync(server.GetAsync(url))).Text;
             Assert.Contains("Acme", text, StringComparison.Ordinal);
             Assert.All(["Latitude", "29.97", "Longitude", "40.13"], part =>

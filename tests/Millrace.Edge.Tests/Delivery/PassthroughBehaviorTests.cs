@@ -16,7 +16,7 @@ public sealed class PassthroughBehaviorTests
     {
         await using var edge = await StartAsync();
         var bytes = isImage ? FakeImages.Png() : Document;
-        var url = Url(options, edge.Origin.Put("file", new OriginFile(bytes)));
+        var url = SignedUrl(options, edge.Origin.Put("file", new OriginFile(bytes)));
 
         foreach (var reply in new[] { await edge.GetAsync(url), await edge.GetAsync(url) })
         {
@@ -44,7 +44,7 @@ public sealed class PassthroughBehaviorTests
     public async Task Head_RecordsNoBytesSent(string options)
     {
         await using var edge = await StartAsync();
-        var url = Url(options, edge.Origin.Put("a.png", OriginFile.Image(1)));
+        var url = SignedUrl(options, edge.Origin.Put("a.png", OriginFile.Image(1)));
 
         foreach (var reply in new[] { await edge.HeadAsync(url), await edge.HeadAsync(url) })
             Assert.Equal((200, 0L), (reply.Status, (await edge.GetUsageAsync(reply)).BytesOut));
@@ -63,7 +63,7 @@ public sealed class PassthroughBehaviorTests
         foreach (var bytes in new[] { Document, FakeImages.Png() })
         {
             var source = edge.Origin.Put($"file{bytes[0]}", new OriginFile(bytes));
-            var reply = await edge.GetAsync(Url("raw:1", source), ("Range", range));
+            var reply = await edge.GetAsync(SignedUrl("raw:1", source), ("Range", range));
 
             Assert.Equal((206, $"bytes {first}-{last}/200"), (reply.Status, reply.Header("Content-Range")));
             Assert.Equal(bytes[first..(last + 1)], reply.Body);
@@ -76,7 +76,7 @@ public sealed class PassthroughBehaviorTests
     public async Task GetRaw_AdvertisesRanges()
     {
         await using var edge = await StartAsync();
-        var url = Url("raw:1", edge.Origin.Put("file", new OriginFile(Document)));
+        var url = SignedUrl("raw:1", edge.Origin.Put("file", new OriginFile(Document)));
 
         Assert.Equal("bytes", (await edge.GetAsync(url)).Header("Accept-Ranges"));
         Assert.Equal("bytes", (await edge.HeadAsync(url)).Header("Accept-Ranges"));
@@ -86,7 +86,7 @@ public sealed class PassthroughBehaviorTests
     public async Task GetRaw_WithIfRange_SendsRangeOnlyWhileSourceIsUnchanged()
     {
         await using var edge = await StartAsync();
-        var url = Url("raw:1", edge.Origin.Put("file", new OriginFile(Document)));
+        var url = SignedUrl("raw:1", edge.Origin.Put("file", new OriginFile(Document)));
         (string, string)[] headers = [("Range", "bytes=0-9"), ("If-Range", (await edge.GetAsync(url)).Header("ETag"))];
 
         var unchanged = await edge.GetAsync(url, headers);
@@ -102,7 +102,7 @@ public sealed class PassthroughBehaviorTests
     public async Task GetRaw_WithRangeBeyondEnd_Returns416()
     {
         await using var edge = await StartAsync();
-        var url = Url("raw:1", edge.Origin.Put("file", new OriginFile(Document)));
+        var url = SignedUrl("raw:1", edge.Origin.Put("file", new OriginFile(Document)));
 
         var reply = await edge.GetAsync(url, ("Range", "bytes=200-"));
 

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Urls.Mounting;
 using static Millrace.Edge.Tests.Delivery.CachingEdge;
 
 namespace Millrace.Edge.Tests.Delivery;
@@ -58,7 +59,7 @@ public sealed class PrivateSourceTests
     public void Headers_OfATenantsUrl_StayPrivateDespiteTheSetting()
     {
         var tenant = new OwnerPolicy(
-            new("anna", null, KeyScopes.Convert, null, null), new([], 32), new(), SourcePolicy.ForTenant([], null),
+            new("anna", null, KeyScopes.Convert, null, null), MountPolicy.Closed, SourcePolicy.ForTenant([], null),
             new(), Fallback: null);
         var request = new ImageRequest(tenant, new() { Source = "https://a.example/a", Transform = new() }, "", "");
         IHeaderDictionary headers = new HeaderDictionary();

@@ -14,14 +14,15 @@ public sealed class ReadAheadTests
     public async Task Burst_WhileKernelsAreBusy_WaitsWithoutReadingAllSources()
     {
         var converter = new BlockingConverter();
-        await using var server = await ImageUrlServer.StartAsync(converter.ConvertAsync, ("Edge:Admission:Lanes", "2"));
+        await using var server = await ImageUrlServer.StartAsync(
+            converter.ConvertAsync, [("Edge:Admission:Lanes", "2"), .. ImageUrlServer.SigningPair]);
         for (var number = 0; number < Burst; number++) server.Originals[$"/{number}.png"] = FakeImages.Png(number + 1);
 
         var burst = Enumerable.Range(0, Burst)
             .Select(number => server.GetAsync($"/unsafe/w:5/plain/local:///{number}.png")).ToList();
         await server.Edge.Measured.UntilGaugeAsync("millrace.pictures.works", Burst);
         await Wait.UntilAsync(() => server.Originals.Opened >= ReadAhead);
-        using var raw = await server.GetAsync("/unsafe/raw:1/plain/local:///photo.png");
+        using var raw = await server.GetAsync(ImageUrlServer.Sign("/raw:1/plain/local:///photo.png"));
         var opened = server.Originals.Opened - 1;
         converter.Release();
         var responses = await Task.WhenAll(burst);

@@ -17,7 +17,7 @@ public sealed class QueryDialectServer : IAsyncLifetime, IDisposable
           { "Name": "imgix", "Key": "{{Token}}" },
           { "Name": "imgix", "PathPrefix": "/ix", "AllowUnsigned": true },
           { "Name": "imagesharp", "PathPrefix": "/is", "AllowUnsigned": true },
-          { "Name": "imagesharp", "PathPrefix": "/signed", "Key": "{{Secret}}" }
+          { "Name": "imagesharp", "PathPrefix": "/signed", "Key": "{{Secret}}", "AllowUnsignedFiles": true }
         ]
         """;
 

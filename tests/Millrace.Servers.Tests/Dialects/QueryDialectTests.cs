@@ -110,7 +110,7 @@ public sealed class QueryDialectTests(QueryDialectServer server) : IClassFixture
 
     [Theory]
     [InlineData("/photo.png?w=60", "403")]
-    [InlineData("/ix/photo.png?w=60&txt=a&blend=b", "200 image/png 60x40 ignored-txt, ignored-blend")]
+    [InlineData("/ix/photo.png?w=60&gam=9&cs=srgb", "200 image/png 60x40 ignored-gam, ignored-cs")]
     [InlineData("/ix/photo.png?w=60&lp-blur=9", "400")]
     [InlineData("/ix/photo.png?w=60&expires=1", "404")]
     [InlineData("/ix/missing.png?w=60", "404")]

@@ -20,7 +20,8 @@ public sealed class SiteTests
           { "Name": "cloudflare", "BaseUrl": "original:///", "Sizes": ["30"] },
           { "Name": "thumbor", "PathPrefix": "/th", "BaseUrl": "original:///", "AllowUnsigned": true },
           { "Name": "imgix", "PathPrefix": "/ix", "BaseUrl": "original:///", "AllowUnsigned": true },
-          { "Name": "imagesharp", "PathPrefix": "/is", "BaseUrl": "original:///", "Key": "a2V5" }
+          { "Name": "imagesharp", "PathPrefix": "/is", "BaseUrl": "original:///", "Key": "a2V5",
+            "AllowUnsignedFiles": true }
         ]
         """;
 

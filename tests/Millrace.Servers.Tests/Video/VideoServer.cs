@@ -9,7 +9,7 @@ public sealed class VideoServer : IAsyncLifetime, IDisposable
 {
     private const string Settings = """
         { "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] },
-          "Pictures": { "Url": { "AllowLimits": true } } }
+          "Pictures": { "Url": { "AllowLimits": true }, "SigningPairs": [{ "Key": "ab", "Salt": "cd" }] } }
         """;
 
     internal TemporaryDirectory Files { get; } = new();

@@ -17,7 +17,11 @@ public sealed class UrlInspectionTests
             new() { Name = "imgproxy" }, new() { Name = "thumbor", PathPrefix = "/th" },
             new() { Name = "cloudflare", BaseUrl = "https://a.example/" },
             new() { Name = "nextjs", BaseUrl = "https://a.example/" },
-            new() { Name = "imagesharp", PathPrefix = "/is", BaseUrl = "https://a.example/", Key = "AQID" },
+            new()
+            {
+                Name = "imagesharp", PathPrefix = "/is", BaseUrl = "https://a.example/", Key = "AQID",
+                AllowUnsignedFiles = true,
+            },
             new() { Name = "imgix", PathPrefix = "/ix", BaseUrl = "https://a.example/" },
         ]).Select(mount => new OwnerDialect(mount, mount.Apply(ImageUrlRules.Default), _ => true)),
     ]);
@@ -39,7 +43,7 @@ public sealed class UrlInspectionTests
     [InlineData("/is/a.jpg?v=1", "signature", "^not needed")]
     [InlineData("/is/a.jpg?v=1", "result", "source file")]
     [InlineData("/ix/a.jpg?rect=0,0,30,40&w=0.5", "result", "30 × 40.*50%")]
-    [InlineData("/ix/a.jpg?w=5&txt=a", "txt=a", "^ignored")]
+    [InlineData("/ix/a.jpg?w=5&gam=9", "gam=9", "^ignored")]
     public void Explain_UsesTheValuesOfTheQuery(string url, string part, string pattern) =>
         Assert.Matches(pattern, Explain(url, null).Parts.Single(each => each.Part == part).Meaning);
 

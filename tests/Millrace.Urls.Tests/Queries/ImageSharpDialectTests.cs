@@ -21,7 +21,7 @@ public sealed class ImageSharpDialectTests
     [InlineData(Key, "/media/%61b12/photo.jpg?x&RXY=0.5%2C0.25&width=9&height=200&format=webp&width=300" + Token, true)]
     [InlineData("AQIDBAU=",
         "/testimage.png?width=50&hmac=54edff059ad28d0f0ec2494de1dce0e6152e8d26e53e2efb249cdae93e30acbc", true)]
-    [InlineData(Key, "/media/ab12/photo.jpg?v=2", true)]
+    [InlineData(Key, "/media/ab12/photo.jpg?v=2", false)]
     [InlineData(Key, "/media/ab12/photo.jpg?" + Commands, false)]
     [InlineData(Key, "/media/ab12/other.jpg?" + Commands + Token, false)]
     [InlineData(Key, "/media/ab12/photo.jpg?" + Commands + "&cc=0.1,0,0,0" + Token, false)]

@@ -24,7 +24,7 @@ public sealed class ImgixDialectTests
     public void Parse_WithToken_AcceptsOnlyTheRightSignature(string token, string target, bool isValid)
     {
         var pair = DialectMount.CreatePair(Encoding.UTF8.GetBytes(token));
-        var signing = new SigningPolicy([pair], 32) { HasOwnKey = true };
+        var signing = new SigningPolicy([pair], 32);
 
         var result = Dialect.Parse(target, signing, DialectTesting.Local);
 
@@ -117,10 +117,6 @@ public sealed class ImgixDialectTests
             Dialect.ReadImage("/a.jpg?" + query).Warnings.Order());
 
     [Theory]
-    [InlineData("face-pixel=50", "face-pixel")]
-    [InlineData("FACE-PIXELATE64=NTA", "face-pixel")]
-    [InlineData("license-plate-blur=50", "lp-blur")]
-    [InlineData("object-removal-rect=0,0,5,5", "object-removal-rect")]
     [InlineData("face-blur=strong", "face-blur")]
     [InlineData("face-blur=-5", "face-blur")]
     [InlineData("expires=tomorrow", "expires")]
@@ -134,8 +130,7 @@ public sealed class ImgixDialectTests
     [Theory]
     [InlineData("w=9", ImageFormat.Svg)]
     [InlineData("w=9&fm=png", ImageFormat.Png)]
-    [InlineData("face-blur=9", ImageFormat.Png)]
-    public void Svg_IsRasterizedOnlyForAFormatOrToHideSomething(string query, ImageFormat expected) => Assert.Equal(
+    public void Svg_IsRasterizedForAFormat(string query, ImageFormat expected) => Assert.Equal(
         expected,
         Dialect.ReadImage("/a.svg?" + query).ResolveTransform(null, new(ImageFormat.Svg, 9, 9)).Format.Explicit);
 

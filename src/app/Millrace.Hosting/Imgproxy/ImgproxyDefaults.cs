@@ -15,8 +15,6 @@ internal static class ImgproxyDefaults
     public static IReadOnlyList<ImgproxyDefault> ForVariables { get; } =
     [
         new("BIND", ":8080", "The server listens on all interfaces. Set IMGPROXY_BIND to select one."),
-        new("ALLOW_PRIVATE_SOURCE_ADDRESSES", "true",
-            "Sources can have private addresses. Set IMGPROXY_ALLOW_PRIVATE_SOURCE_ADDRESSES=false to block them."),
         new("PREFERRED_FORMATS", "jpeg,png,gif"),
         new("ALWAYS_RASTERIZE_SVG", "false"),
         new("MAX_ANIMATION_FRAMES", "1"),

@@ -22,10 +22,10 @@ internal static class SourceVariables
         new("ALLOW_LINK_LOCAL_SOURCE_ADDRESSES", Allow("169.254.0.0/16", "fe80::/10"),
             "Whether sources can have link-local addresses, at which cloud providers serve credentials. Also "
             + "applies to jobs and webhooks. Default: false."),
-        new("ALLOW_PRIVATE_SOURCE_ADDRESSES",
-            Allow("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"),
+        new("ALLOW_PRIVATE_SOURCE_ADDRESSES", Allow([.. PrivateNetworks.All]),
             "Whether sources can have private addresses, including 100.64.0.0/10. Also applies to jobs and "
-            + "webhooks."),
+            + "webhooks. Default: false, except that the imgproxy command allows them for signed URLs, with "
+            + "IMGPROXY_SECRET, and for the hosts that other variables and settings name."),
         new("IGNORE_SSL_VERIFICATION", Switch("Outbound:AllowInvalidCertificates"),
             "Whether invalid TLS certificates are accepted. Also applies to jobs and webhooks. Default: false."),
         new("DOWNLOAD_TIMEOUT", Seconds(Sources + "Timeout", 1, 600),

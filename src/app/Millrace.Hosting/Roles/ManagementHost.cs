@@ -51,9 +51,7 @@ internal static class ManagementHost
         var sources = configuration.GetSection(SourceOptions.Section).Read<SourceOptions>() ?? new();
         var rules = UrlRules.Read(configuration);
         var dialects = ServerDialects.Check(serving) is null ? new ServerDialects(serving, sources, rules).All : [];
-        var server = new UrlOwner(
-            rules.PathPrefix, serving.CreateSigningPolicy(isOpen: false),
-            [.. dialects.Select(dialect => dialect.ToOwnerDialect())]);
+        var server = new UrlOwner(rules.PathPrefix, serving.CreateSigningPolicy(isOpen: false), dialects);
         return new(rules, serving.SignatureSize) { Server = server };
     }
 }

@@ -34,6 +34,8 @@ internal static partial class ImgproxyServer
             var risks = ImgproxyDefaults.AddTo(builder.Configuration, variables);
             builder.WebHost.UseUrls(url).PreferHostingUrls(true);
             Compose(builder);
+            if (variables.Find("ALLOW_PRIVATE_SOURCE_ADDRESSES") is null)
+                builder.Services.AddSingleton(NamedHosts.Create);
             return await RoleHost.RunAsync(
                 builder, app => Map(app, scratch, warnings, risks),
                 (_, address) => $"millrace is ready: serving imgproxy URLs at {address}", cancellationToken);

@@ -10,8 +10,9 @@ internal static class PicturesCommand
 {
     private static readonly Option<bool?> Unsigned = new("--unsigned")
     {
-        Description = "Accept unsigned URLs, so that anyone can request any image from the tenant's sources. Use "
-            + "'--unsigned false' to require signatures again.",
+        Description = "Accept unsigned URLs, so that anyone can request any image from the tenant's sources. This "
+            + "opens all originals, unless a dialect publishes a directory of them. Use '--unsigned false' to require "
+            + "signatures again.",
     };
 
     private static readonly Option<string?> Fallback = new("--fallback")

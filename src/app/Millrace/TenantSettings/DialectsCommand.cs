@@ -36,6 +36,7 @@ internal static class DialectsCommand
             CustomParser = ParseQualities,
         }),
         ("options", ListOption("--options", "Comma-separated allowed options, such as width,fit=cover.")),
+        ("ignoreOptions", ListOption("--ignore-options", "Comma-separated unsupported options to ignore, as in txt.")),
         Define<bool?>("plainSources", "--plain-sources", "Reject sources that have a query or a redundant spelling."),
         ("autoFormats", ListOption("--auto-formats", "Comma-separated formats to select from the Accept header.")),
         Define<int?>("ttlSeconds", "--ttl", "Number of seconds for which browsers and CDNs can cache an image."),

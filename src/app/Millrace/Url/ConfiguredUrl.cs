@@ -32,14 +32,14 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
         var target = location.Target;
         name ??= options is { Dialect: "", Dialects: [] } ? FindByPath(target) : null;
         var all = new ServerDialects(options with { Dialect = name ?? options.Dialect }, sources, rules).All;
-        var owner = new UrlOwner(
-            rules.PathPrefix, options.CreateSigningPolicy(isOpen: false),
-            [.. all.Select(each => each.ToOwnerDialect())])
-        { MayLackKeys = true };
-        var mounted = MountedDialect.Find(
-            [.. all.Where(each => name is null || each.Dialect.Name == name)], location.Host, ref target)
+        var owner = new UrlOwner(rules.PathPrefix, options.CreateSigningPolicy(isOpen: false), all)
+        {
+            MayLackKeys = true,
+        };
+        var mounted = all.Where(each => name is null || each.Mount.Dialect.Name == name)
+            .FirstOrDefault(each => each.Mount.Matches(location.Host, target))
             ?? throw new UsageException(owner.DescribeMismatch());
-        return new(location, owner with { Dialects = [AddPlaceholders(mounted, location).ToOwnerDialect()] });
+        return new(location, owner with { Dialects = [AddPlaceholders(mounted, location)] });
     }
 
     private static void CheckTenant(UrlLocation location)
@@ -54,14 +54,19 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
 
     // Fills in what the settings do not contain: a tenant's settings are stored in the management service, and the base
     // URL may come from the server's command line.
-    private static MountedDialect AddPlaceholders(MountedDialect mounted, UrlLocation location)
+    private static OwnerDialect AddPlaceholders(OwnerDialect mounted, UrlLocation location)
     {
-        if (mounted is { Dialect: { HasSignatures: false } or QueryDialect, Rules.BaseUrl: "" })
-            mounted = new(mounted.Mount, mounted.Rules with { BaseUrl = ExampleBaseUrl });
+        if (mounted is { Mount.Dialect: { HasSignatures: false } or QueryDialect, Rules.BaseUrl: "" })
+        {
+            // The placeholder must not confine the URL, because the real base URL is unknown.
+            var settings = mounted.Mount.Settings with { Sources = ["https://*/", "http://*/"] };
+            var mount = DialectMount.CreateAll([settings]).Single();
+            mounted = new(mount, mounted.Rules with { BaseUrl = ExampleBaseUrl }, _ => true);
+        }
         if (location.Tenant is null) return mounted;
         var presets = location.Target.Split('/').Select(option => option.Split(':'))
             .Where(option => option is ["pr" or "preset", _, ..]).SelectMany(option => option.Skip(1)).Distinct()
             .ToDictionary(name => name, name => mounted.Rules.Presets.GetValueOrDefault(name, ""));
-        return new(mounted.Mount, mounted.Rules with { Presets = presets, OnlyPresets = false });
+        return new(mounted.Mount, mounted.Rules with { Presets = presets, OnlyPresets = false }, _ => true);
     }
 }

@@ -26,8 +26,8 @@ public sealed record DialectSettings
 
     /// <summary>
     /// Allowed source URL prefixes, in the syntax of <c>Pictures:Sources:Allowed</c>, which also applies. Sources under
-    /// the base URL are allowed too, unless an entry names a part of it. Default: none, which restricts a dialect that
-    /// needs no signatures to its base URL.
+    /// the base URL are allowed too, unless an entry names a part of it. Default: none, which restricts unsigned URLs
+    /// to the base URL.
     /// </summary>
     public IReadOnlyList<string> Sources { get => field ?? []; init; }
 
@@ -57,9 +57,16 @@ public sealed record DialectSettings
 
     /// <summary>
     /// Allowed options, under the dialect's own names: <c>width</c> allows any value, and <c>fit=cover</c> only one.
-    /// Default: all options.
+    /// Unsigned URLs get the exact file, or a photo's location, only through an option that is listed here. Default:
+    /// all options.
     /// </summary>
     public IReadOnlyList<string> Options { get => field ?? []; init; }
+
+    /// <summary>
+    /// Options to ignore if Millrace cannot apply them, such as <c>txt</c> or <c>redact</c>. Default: none, so a URL is
+    /// rejected if such an option would add, hide or move content.
+    /// </summary>
+    public IReadOnlyList<string> IgnoreOptions { get => field ?? []; init; }
 
     /// <summary>
     /// Whether to reject sources that have a query or a redundant spelling, such as <c>a//b.jpg</c>. Each such variant
@@ -84,6 +91,12 @@ public sealed record DialectSettings
     /// false.
     /// </summary>
     public bool AllowUnsigned { get; init; }
+
+    /// <summary>
+    /// Whether <c>imagesharp</c> returns the whole file for an unsigned URL without commands, as ImageSharp.Web does.
+    /// Default: false.
+    /// </summary>
+    public bool AllowUnsignedFiles { get; init; }
 
     /// <summary>Whether <c>nextjs</c> returns SVG sources, sanitized, instead of an error. Default: false.</summary>
     public bool AllowSvg { get; init; }

@@ -51,6 +51,10 @@ public sealed class CloudflareDialect : IUrlDialect
         return draft.FormatName == "json" ? BuildInfo(draft, source) : BuildImage(draft, path, source, rules);
     }
 
+    // An empty value leaves an option unset.
+    public string? FindContentOption(string ignored) =>
+        ignored.Split('=', 2) is [("border" or "draw" or "segment" or "trim") and var name, not ""] ? name : null;
+
     // Cloudflare documents its error codes, but not their HTTP statuses.
     public ErrorResponse? FormatError(UrlFailure failure) => failure.Kind switch
     {

@@ -31,6 +31,13 @@ public sealed partial class ImageSharpDialect : QueryDialect
 
     public override string GetExample(string path) => $"/{path}?width=300&height=200";
 
+    public override string? FindContentOption(string ignored) => ignored.Split('=', 2) switch
+    {
+        ["cc", not ""] or ["order", "cc after padding"] => "cc",
+        ["orient", var value] when value.Equals("false", StringComparison.OrdinalIgnoreCase) => "orient",
+        _ => null,
+    };
+
     // The secret is binary, and ASP.NET's configuration stores it in Base64.
     public override byte[]? DecodeKey(string text) => Base64.IsValid(text) ? Convert.FromBase64String(text) : null;
 
@@ -47,9 +54,8 @@ public sealed partial class ImageSharpDialect : QueryDialect
         return Convert.ToHexStringLower(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(message)));
     }
 
-    // The key of ImageSharp.Web protects only conversions. Signing pairs also protect the files of other dialects.
     private protected override bool IsPublic(QueryUrl url, SigningPolicy signing) =>
-        signing.HasOwnKey && !GetCommands(GetOptions(url)).Any();
+        signing.AllowsUnsignedFiles && !GetCommands(GetOptions(url)).Any();
 
     // Umbraco's cache busters are not signed, so they must not create cache entries.
     private protected override string? FindStamp(QueryUrl url) => url.Find("v") ?? url.Find("rnd");

@@ -14,6 +14,9 @@ public sealed class ImgixDialect : QueryDialect
     private const int FileNameLengthMax = 200;
     private const long SecondsMax = 253_402_300_799;
 
+    // imgix renders text at this path, which is not a file.
+    private const string TextPath = "~text";
+
     private static readonly ImageFormat[] Negotiated = [ImageFormat.Avif, ImageFormat.Webp];
 
     public override string Name => "imgix";
@@ -24,6 +27,8 @@ public sealed class ImgixDialect : QueryDialect
         new(403, "The s parameter is missing or invalid. Sign the path and the query with the secure URL token.");
 
     public override string GetExample(string path) => $"/{path}?w=300&h=200&fit=crop";
+
+    public override string? FindContentOption(string ignored) => ImgixParameters.FindContentOption(ignored);
 
 #pragma warning disable CA5351 // imgix defines its signatures with MD5, and existing URLs must stay valid.
     private protected override string ComputeSignature(QueryUrl url, byte[] key) =>
@@ -40,11 +45,13 @@ public sealed class ImgixDialect : QueryDialect
     private protected override UrlParseResult Build(string source, QueryOptions options, ImageUrlRules rules)
     {
         if (ImgixParameters.CheckSupported(options) is { } error) return new InvalidUrl(error);
+        if (source.EndsWith(TextPath, StringComparison.Ordinal))
+            return Reject(TextPath, "", "the path of an image, because Millrace does not render text as an image");
         var (transform, layout) = ImgixGeometry.Read(options);
         transform = ImgixEffects.Read(options, transform);
         string? markSource = null;
-        // imgix renders text at the path ~text, which is not a file.
-        if (options.Peek("mark") is { Length: > 0 } named && !named.Contains("~text?", StringComparison.Ordinal))
+        var isText = (options.Peek("mark-base") + options.Peek("mark")).Contains(TextPath, StringComparison.Ordinal);
+        if (options.Peek("mark") is { Length: > 0 } && !isText)
         {
             var mark = options.ReadText("mark-base") + options.ReadText("mark");
             markSource = PathSource.Resolve(mark, rules.BaseUrl);
@@ -83,15 +90,11 @@ public sealed class ImgixDialect : QueryDialect
             PrefersJpeg = auto.Contains("compress") && format is not (ImageFormat.Webp or ImageFormat.Avif),
             PreferredFormats = rules.PreferredFormats,
             Qualities = GetQualities(quality),
-            SkipFormats = GetSkipped(transform),
+            SkipFormats = [ImageFormat.Svg],
             Choices = ReadChoices(name, options, rules),
         };
         return (url, quality);
     }
-
-    // An SVG stays a vector image unless the URL names a format or hides something.
-    private static ImageFormat[] GetSkipped(Transform transform) =>
-        transform is { BlurFaces: 0, Blur: 0, Pixelate: 0 } ? [ImageFormat.Svg] : [];
 
     private static FormatChoices ReadChoices(string? format, QueryOptions options, ImageUrlRules rules)
     {

@@ -122,7 +122,7 @@ internal static class ImgixGeometry
         if (transform.FaceCrop > 0) return (transform, layout);
         var angle = decimal.Round((decimal)(options.ReadNumber("rot", -360, 360) ?? 0), 2);
         if (angle % 180 == 0) return (ImgixRotation.Turn(transform, angle), layout);
-        if (layout.Gravity != Gravity.Center && layout.Zoom == 1) options.Ignore("crop", options.Peek("crop")!);
+        if (layout.Gravity != Gravity.Center && layout.Zoom == 1) options.Ignore("crop", ImgixParameters.CropWithRot);
         return (transform, layout with { Angle = angle });
     }
 

@@ -6,6 +6,9 @@ namespace Millrace.Urls.Imgix;
 /// <summary>The names and value types of imgix's parameters.</summary>
 internal static class ImgixParameters
 {
+    /// <summary>The value under which <c>crop</c> is reported if <c>rot</c> overrides it.</summary>
+    public const string CropWithRot = "a position with rot";
+
     // The aliases of the parameters that Millrace reads or rejects.
     private static readonly Dictionary<string, string> Aliases = new (string Name, string Aliases)[]
     {
@@ -16,11 +19,19 @@ internal static class ImgixParameters
         ("mark-w", "mw markw"), ("mark-h", "mh markh"), ("mark-x", "mx markx"), ("mark-y", "my marky"),
         ("mark-pad", "mp markpad"), ("mark-scale", "ms markscale"),
         ("monochrome", "mono"), ("mask-bg", "maskbg"), ("jpg-progressive", "jpeg-progressive"),
-        ("face-pixel", "face-pixelate"), ("lp-blur", "license-plate-blur"),
+        ("face-pixel", "face-pixelate"), ("lp-blur", "license-plate-blur"), ("txt", "t"), ("blend", "b"),
+        ("blend-color", "blendcolor blend-clr blendclr"), ("mark-tile", "mtile marktile"), ("rot-type", "rottype rott"),
+        ("bg-remove", "background-remove"), ("bg-replace", "background-replace"), ("pdf-annotation", "annotation"),
     }.SelectMany(each => each.Aliases.Split(' ').Select(alias => (alias, each.Name))).ToDictionary();
 
-    // Ignoring one of these would show what the URL is meant to hide.
-    private static readonly string[] Hiding = ["face-pixel", "lp-blur", "object-removal-rect"];
+    // The parameters that add, hide or move content with any value that does not disable them.
+    private static readonly HashSet<string> ContentParameters =
+    [
+        "txt", "blend", "blend-color", "mark", "mark-tile", "mark-rot", "border", "border-radius", "fp-debug",
+        "blur", "px", "htn", "face-pixel", "lp-blur", "object-removal-rect", "bg-remove", "bg-replace", "mask",
+        "rect", "trim", "rot", "flip", "orient", "faceindex", "page", "frame", "skip", "reverse",
+        "pad", "pad-top", "pad-right", "pad-bottom", "pad-left",
+    ];
 
     // A client that requests one of these cannot use an image instead.
     private static readonly string[] OtherMedia = ["json", "blurhash", "mp4", "webm", "spritesheet"];
@@ -39,14 +50,26 @@ internal static class ImgixParameters
         return options;
     }
 
+    /// <inheritdoc cref="IUrlDialect.FindContentOption"/>
+    public static string? FindContentOption(string ignored)
+    {
+        var parts = ignored.ToLowerInvariant().Split('=', 2);
+        var (name, value) = (parts[0], parts[1]);
+        var changesContent = name switch
+        {
+            "crop" => value == CropWithRot,
+            "fit" => value == "clamp",
+            "fill" => value is "gen" or "generative" or "gradient",
+            "rot-type" => value == "pivot",
+            "pdf-annotation" => value is "0" or "false",
+            _ => ContentParameters.Contains(name) && value is not ("" or "0" or "false" or "none"),
+        };
+        return changesContent ? name : null;
+    }
+
     /// <summary>Returns an error for a parameter that can be neither applied nor ignored.</summary>
     public static ImageUrlError? CheckSupported(QueryOptions options)
     {
-        if (Array.Find(Hiding, name => options.Peek(name) is not (null or "0")) is { } hiding)
-        {
-            return ImageUrlError.Create(
-                hiding, options.Peek(hiding), "face-blur, blur or px, because Millrace cannot hide content this way");
-        }
         if (options.Peek("face-blur") is { } strength && UrlNumbers.ParseReal(strength) is not >= 0)
             return ImageUrlError.Create("face-blur", strength, "a number from 0 to 100");
         if (options.Peek("expires") is { } time && UrlNumbers.ParseReal(time) is null)

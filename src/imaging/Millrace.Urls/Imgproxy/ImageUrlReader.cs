@@ -50,6 +50,7 @@ public static class ImageUrlReader
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
         draft.CropsSource |= rules.CropsBeforeRotation;
+        if (draft.Format == ImageFormat.Svg && EditsContent(draft)) draft.Format = null;
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);
         return url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) };
@@ -71,6 +72,10 @@ public static class ImageUrlReader
         if (name.IsEmpty || draft.IsRaw) return true;
         return UrlOptionCatalogue.ReadFormat(ref draft, name);
     }
+
+    // A transform with SVG output loses all of its steps.
+    private static bool EditsContent(UrlDraft draft) =>
+        UrlTransformBuilder.Build(draft with { Format = null }, isNegotiable: false).EditsContent();
 
     private static IReadOnlyList<ImageFormat> GetNegotiableFormats(in UrlDraft draft, ImageUrlRules rules)
     {

@@ -19,30 +19,48 @@ public sealed class ImgproxyDialect : IUrlDialect
             : target;
     }
 
+    public string? FindContentOption(string ignored) => null;
+
     public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
     {
         var isInfo = target.StartsWith(InfoUrlReader.Prefix + "/", StringComparison.Ordinal);
         if (isInfo) target = target[InfoUrlReader.Prefix.Length..];
-        if (SignedPath.Read(target) is not { } path || !IsAuthorized(path, signing)) return Reject(target, rules);
-        if (isInfo)
-        {
-            if (rules.MountOptions?.Check("info", "") is { } unlisted) return new InvalidUrl(unlisted);
-            var info = InfoUrlReader.Read(path, rules);
-            return info.IsSuccess ? new ParsedInfoUrl(info.Value) : new InvalidUrl(info.Error);
-        }
+        if (SignedPath.Read(target) is not { } path) return Reject(target, rules);
+        var isSigned = !IsPlaceholder(path, signing) && Matches(path, signing, trusted: []);
+        if (!isSigned && !IsAuthorized(path, signing)) return Reject(target, rules);
+        return isInfo ? ParseInfo(path, isSigned, rules) : ParseImage(path, isSigned, rules);
+    }
+
+    internal static bool IsAuthorized(SignedPath path, SigningPolicy signing) =>
+        IsPlaceholder(path, signing) || IsSigned(path, signing);
+
+    internal static bool IsSigned(SignedPath path, SigningPolicy signing) => Matches(path, signing, signing.Trusted);
+
+    private static UrlParseResult ParseInfo(SignedPath path, bool isSigned, ImageUrlRules rules)
+    {
+        if (rules.MountOptions?.Check("info", "") is { } unlisted) return new InvalidUrl(unlisted);
+        var info = InfoUrlReader.Read(path, rules);
+        if (!info.IsSuccess) return new InvalidUrl(info.Error);
+        if (isSigned && !SignaturePurpose.IsInfo(path, rules)) return new InvalidUrl(SignaturePurpose.NotForInfo(path));
+        return new ParsedInfoUrl(info.Value) { IsSigned = isSigned };
+    }
+
+    private static UrlParseResult ParseImage(SignedPath path, bool isSigned, ImageUrlRules rules)
+    {
         var image = ImageUrlReader.Read(path, rules);
-        return image.IsSuccess ? new ParsedImageUrl(image.Value) : new InvalidUrl(image.Error);
+        if (!image.IsSuccess) return new InvalidUrl(image.Error);
+        if (isSigned && SignaturePurpose.IsInfo(path, rules)) return new InvalidUrl(SignaturePurpose.NotForImage(path));
+        return new ParsedImageUrl(image.Value) { IsSigned = isSigned };
     }
 
     // If unsigned URLs are allowed and there is no pair, any text can take the place of the signature.
-    internal static bool IsAuthorized(SignedPath path, SigningPolicy signing) =>
-        (signing.AllowsUnsigned && (signing.Pairs.Count == 0 || path.Signature.Span is "unsafe" or "insecure" or "_"))
-        || IsSigned(path, signing);
+    private static bool IsPlaceholder(SignedPath path, SigningPolicy signing) =>
+        signing.AllowsUnsigned && (signing.Pairs.Count == 0 || path.Signature.Span is "unsafe" or "insecure" or "_");
 
     // imgproxy verifies the path without a doubled first slash.
-    internal static bool IsSigned(SignedPath path, SigningPolicy signing) =>
-        UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, signing.Trusted)
-        || (path.Path is ['/', '/', ..] && IsSigned(path.TrimSlashes(), signing));
+    private static bool Matches(SignedPath path, SigningPolicy signing, IReadOnlyList<string> trusted) =>
+        UrlSignature.IsValid(path, signing.Pairs, signing.SignatureSize, trusted)
+        || (path.Path is ['/', '/', ..] && Matches(path.TrimSlashes(), signing, trusted));
 
     // A path without a source is not an image URL, so its signature is irrelevant. The source is not decrypted, because
     // the outcome would tell an unauthenticated client whether a ciphertext is valid.

@@ -74,6 +74,11 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         var values = colon < 0 ? [] : text[(colon + 1)..];
         var option = catalogue.Find(name);
         if (++_count > OptionsMax) return ImageUrlError.Create(name, values, TooMany);
+        if (option is { IsSupported: false } && IsIgnored(option))
+        {
+            (draft.Ignored ??= []).Add(text.ToString());
+            return null;
+        }
         if (CheckAllowed(option, isPreset) is { } allowed) return ImageUrlError.Create(name, values, allowed);
         if (CheckMount(option!, values, isPreset) is { } unlisted) return unlisted;
         if (ReferenceEquals(option, UrlOptionCatalogue.Preset)) return ReadPresets(values, ref draft);
@@ -99,6 +104,8 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
 
     private readonly ImageUrlError? CheckMount(UrlOption option, ReadOnlySpan<char> values, bool isPreset) =>
         isPreset ? null : rules.MountOptions?.Check(option.Name, values.ToString(), option.ShortNames);
+
+    private readonly bool IsIgnored(UrlOption option) => rules.IgnoredOptions.Contains(option.Name);
 
     private readonly bool IsAllowed(UrlOption option) => rules.AllowedOptions.Count == 0
         || rules.AllowedOptions.Contains(option.Name) || option.ShortNames.Any(rules.AllowedOptions.Contains);

@@ -13,8 +13,8 @@ public static partial class UrlOptionCatalogue
             + "than 1); and SCALE is from 0 to 10",
             "Adds a watermark. POSITION defaults to ce (center); re tiles the watermark with gaps of X and Y, and ch "
             + "leaves out every second tile, as on a chessboard. SCALE is "
-            + "the watermark size relative to the output; 0 (the default) keeps the original size. The option has "
-            + "no effect if no watermark is configured or named in the URL.",
+            + "the watermark size relative to the output; 0 (the default) keeps the original size. The request "
+            + "fails if no watermark is configured or named in the URL.",
             ReadWatermark),
         Create(
             "watermark_url", ["wmu"], $"a URL in {Base64}", "URL of an image to use instead of the server's watermark.",

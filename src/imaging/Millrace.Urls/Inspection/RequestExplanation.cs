@@ -1,16 +1,17 @@
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Routes;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Urls.Inspection;
 
 /// <summary>Explains the request that an image URL in any dialect makes.</summary>
 internal static class RequestExplanation
 {
-    private const string WholeFileText = "Returns the source file, without the location in its metadata.";
+    private const string WholeFileText = "Returns the source file, without its private metadata.";
 
     /// <summary>Returns the source, the ignored options and the output, or the error.</summary>
     public static IEnumerable<UrlPart> Explain(UrlContext context, TimeProvider time) =>
-        context.ParseAsSigned() switch
+        context.ParseAsServed() switch
         {
             ParsedImageUrl { Url: var url } =>
                 [ExplainSource(url.Source, context), .. ExplainExpiry(url.ExpiresAt, time), .. ExplainImage(url)],
@@ -20,6 +21,8 @@ internal static class RequestExplanation
                 .. url.IgnoredOptions.Select(ExplainIgnored),
                 new("reports", url.Report is null ? $"{url.Parts}" : "the sizes of the source and the result, as JSON"),
             ],
+            SourceOutsideMount outside => [RejectSource(outside.Source), new("note", UrlModelHints.OutsideMount)],
+            SignatureRequired => [new("access", "rejected: " + UrlModelHints.SignatureRequired, Rejected: true)],
             InvalidUrl invalid => [ExplainError(invalid.Error)],
             _ => [new("path", "rejected: the URL has no source after its signature", Rejected: true)],
         };
@@ -27,7 +30,10 @@ internal static class RequestExplanation
     private static UrlPart ExplainSource(string source, UrlContext context) =>
         context.Mounted.AllowsSource(source) && context.Mounted.ServerAllowsSource(source)
             ? new("source", source)
-            : new("source", $"rejected: {source} is not in the allowed sources", Rejected: true);
+            : RejectSource(source);
+
+    private static UrlPart RejectSource(string source) =>
+        new("source", $"rejected: {source} is not in the allowed sources", Rejected: true);
 
     private static IEnumerable<UrlPart> ExplainImage(ImageUrl url)
     {

@@ -26,14 +26,20 @@ internal sealed record UrlContext(UrlLocation Location, UrlOwner Owner, OwnerDia
     public UrlParseResult ParseAsSigned()
     {
         var signing = SampleSigning with { SignatureLength = Signing.SignatureLength };
-        return Mounted.Mount.Parse(Dialect.Sign(UnsignedTarget, signing), signing, Rules);
+        var policy = new MountPolicy(Mounted.Mount, Rules, signing, Owner.Originals);
+        return policy.Parse(Dialect.Sign(UnsignedTarget, signing));
     }
 
-    /// <summary>Returns whether a target is rejected only because its source requires a signature.</summary>
-    public bool RequiresSignature(string target) => Mounted.Mount.Parse(target, Signing, Rules) is SignatureRequired;
+    /// <summary>Parses the URL as the server would, or as if its rejected signature were valid.</summary>
+    public UrlParseResult ParseAsServed()
+    {
+        var lacksSegment = IsImgproxy && ImageUrlParts.Split(Location.Target, Rules).Signature is null;
+        var result = Owner.CreatePolicy(Mounted).Parse(lacksSegment ? UnsignedTarget : Location.Target);
+        return result is InvalidSignature ? ParseAsSigned() : result;
+    }
 
     /// <summary>Returns the model's hint if a preset or the source is rejected, or an empty string.</summary>
-    public string ExplainModel() => ParseAsSigned() switch
+    public string ExplainModel(UrlParseResult result) => result switch
     {
         InvalidUrl { Error.Allowed: ImageUrlError.ExistingPreset } => Owner.Model.ExplainPresets(),
         ParsedImageUrl { Url.Source: var source } when !Allows(source) => Owner.Model.ExplainSources(),

@@ -20,11 +20,12 @@ public static class UrlExplanation
             : [new("dialect", context.Dialect.Name), ExplainSignature(context),
                 .. RequestExplanation.Explain(context, time)];
         var explained = AddNotes(new([.. first, .. parts]), context);
-        return context.ParseAsSigned() switch
+        return context.ParseAsServed() switch
         {
             ParsedImageUrl { Url: var url } =>
                 explained with { Source = url.Source, Transform = url.GetKnownTransform().ToString() },
             ParsedInfoUrl { Url: var url } => explained with { Source = url.Source },
+            SourceOutsideMount outside => explained with { Source = outside.Source },
             _ => explained,
         };
     }
@@ -36,10 +37,8 @@ public static class UrlExplanation
     private static ExplainedUrl AddNotes(ExplainedUrl explained, UrlContext context)
     {
         var target = context.Location.Target;
-        if (context.RequiresSignature(target))
-            return new([.. explained.Parts, new("access", "rejected: " + UrlModelHints.SignatureRequired, true)]);
         if (explained.Valid) return explained;
-        var note = context.ExplainModel();
+        var note = context.ExplainModel(context.ParseAsServed());
         if (note.Length == 0 && context.Dialect.Parse(target, context.Signing, context.Rules) is InvalidSignature)
             note = context.Owner.Model.ExplainSignature();
         return note.Length == 0 ? explained : new([.. explained.Parts, new("note", note.TrimStart())]);

@@ -1,3 +1,5 @@
+using Millrace.Imaging.Dialects;
+using Millrace.Imaging.Signing;
 using Millrace.Urls.Mounting;
 using Millrace.Urls.Signing;
 
@@ -18,6 +20,50 @@ public sealed record UrlOwner(string PathPrefix, SigningPolicy Signing, IReadOnl
     /// <summary>The model that errors refer to.</summary>
     public UrlModel Model { get; init; }
 
+    /// <summary>The originals that unsigned URLs can use.</summary>
+    public UnsignedOriginals Originals { get; init; } = UnsignedOriginals.All;
+
+    private bool PublishesOriginals => Dialects.Any(dialect => CreatePolicy(dialect).PublishesOriginals);
+
+    /// <summary>Returns the owner of the URLs that name a tenant by their prefix or host name.</summary>
+    /// <param name="server">The rules of the server's own URLs.</param>
+    /// <param name="site">The server if the tenant is its site, or null.</param>
+    public static UrlOwner ForTenant(AccountUrls account, ImageUrlRules server, int signatureSize, UrlOwner? site)
+    {
+        var rules = server.GetInheritedRules() with { Presets = account.Presets };
+        var signing = new SigningPolicy(account.NewestPairsFirst, signatureSize)
+        {
+            AllowsUnsigned = account.AllowsUnsigned,
+        };
+        var dialects = DialectMount.CreateAll(account.Dialects)
+            .Select(mount => new OwnerDialect(mount, mount.Apply(rules), _ => true));
+        var owner = new UrlOwner(server.PathPrefix, signing, [.. dialects]) { Model = UrlModel.Tenant };
+
+        // An owner who publishes a directory does not mean to publish the other originals.
+        var opensAll = account.AllowsUnsigned && !owner.PublishesOriginals && site?.PublishesOriginals != true;
+        return owner with { Originals = opensAll ? UnsignedOriginals.All : UnsignedOriginals.Named };
+    }
+
+    /// <summary>
+    /// Returns this server with the pairs, presets and originals of its site. The site's sources are not added, because
+    /// they would gain the credentials of the server's origins.
+    /// </summary>
+    public UrlOwner WithSite(AccountUrls account)
+    {
+        var opened = PublishesOriginals ? UnsignedOriginals.Named : UnsignedOriginals.All;
+        return this with
+        {
+            Signing = Signing with { Pairs = [.. account.NewestPairsFirst, .. Signing.Pairs] },
+            Dialects = [.. Dialects.Select(each => each with { Rules = each.Rules.AddPresets(account.Presets) })],
+            Originals = account.AllowsUnsigned ? opened : UnsignedOriginals.Directories,
+            Model = UrlModel.Site,
+        };
+    }
+
+    /// <summary>Returns what the URLs of one of <see cref="Dialects"/> may do.</summary>
+    public MountPolicy CreatePolicy(OwnerDialect dialect) =>
+        new(dialect.Mount, dialect.Rules, dialect.Mount.Apply(Signing), Originals);
+
     /// <summary>Selects the dialect of a URL as the server would. Returns null if no dialect matches.</summary>
     internal UrlContext? Find(UrlLocation location) =>
         Dialects.FirstOrDefault(each => each.Mount.Matches(location.Host, location.Target)) is { } found
@@ -31,13 +77,20 @@ public sealed record UrlOwner(string PathPrefix, SigningPolicy Signing, IReadOnl
     private static string Describe(DialectMount mount) => $"{mount.Settings}{mount.Dialect.FixedPath.TrimStart('/')}";
 }
 
+/// <summary>The settings of a tenant's account that affect image URLs.</summary>
+/// <param name="Pairs">The signing pairs, of which the newest is the last.</param>
+public sealed record AccountUrls(
+    IReadOnlyList<UrlSigningPair> Pairs, IReadOnlyDictionary<string, string> Presets,
+    IReadOnlyList<DialectSettings> Dialects, bool AllowsUnsigned)
+{
+    internal IReadOnlyList<UrlSigningPair> NewestPairsFirst => [.. Pairs.Reverse()];
+}
+
 /// <summary>One dialect of a <see cref="UrlOwner"/>.</summary>
 /// <param name="Rules">The owner's rules with the mount's settings applied.</param>
-/// <param name="AllowsSource">Returns whether the dialect's URLs may use a source.</param>
+/// <param name="AllowsSource">Returns whether the owner may use a source. The mount can restrict it further.</param>
 public sealed record OwnerDialect(DialectMount Mount, ImageUrlRules Rules, Func<string, bool> AllowsSource)
 {
-    /// <summary>
-    /// Returns whether the server's own list allows a source. Signing ignores this list, as in earlier releases.
-    /// </summary>
+    /// <summary>Returns whether the server's own list allows a source. Signing ignores this list.</summary>
     public Func<string, bool> ServerAllowsSource { get; init; } = _ => true;
 }

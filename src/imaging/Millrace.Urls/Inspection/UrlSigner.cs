@@ -26,9 +26,11 @@ public static class UrlSigner
     public static SigningResult Sign(UrlLocation location, UrlOwner owner)
     {
         if (owner.Find(location) is not { } context) return new SigningResult.Invalid(owner.DescribeMismatch());
-        if (Check(context) is { } error) return new SigningResult.Invalid(error + context.ExplainModel());
         var signing = context.Signing;
-        if (!context.Dialect.HasSignatures || signing.Pairs.Count == 0) return LeaveUnsigned(context);
+        var canSign = context.Dialect.HasSignatures && signing.Pairs.Count > 0;
+        var parsed = canSign ? context.ParseAsSigned() : context.ParseAsServed();
+        if (Check(parsed, context) is { } error) return new SigningResult.Invalid(error + context.ExplainModel(parsed));
+        if (!canSign) return LeaveUnsigned(context);
         var path = context.GetPath(context.Dialect.Sign(context.UnsignedTarget, signing));
         return new SigningResult.Done(new(location.Origin + path, path, IsSigned: true) { Pair = signing.Pairs[0].Id });
     }
@@ -36,16 +38,16 @@ public static class UrlSigner
     private static SigningResult LeaveUnsigned(UrlContext context)
     {
         if (context.Dialect.HasSignatures && !context.Signing.AllowsUnsigned) return new SigningResult.NoKey();
-        if (context.RequiresSignature(context.UnsignedTarget))
-            return new SigningResult.Invalid(UrlModelHints.SignatureRequired);
         var path = context.GetPath(context.UnsignedTarget);
         return new SigningResult.Done(new(context.Location.Origin + path, path, IsSigned: false));
     }
 
-    private static string? Check(UrlContext context) => context.ParseAsSigned() switch
+    private static string? Check(UrlParseResult parsed, UrlContext context) => parsed switch
     {
         ParsedImageUrl image => CheckSource(image.Url.Source, context),
         ParsedInfoUrl info => CheckSource(info.Url.Source, context),
+        SourceOutsideMount => UrlModelHints.OutsideMount,
+        SignatureRequired => UrlModelHints.SignatureRequired,
         InvalidUrl invalid => invalid.Error.ToString(),
         _ => "The URL has no source after its signature.",
     };

@@ -56,10 +56,10 @@ public sealed class DialectMount
         ];
 
     /// <summary>Returns the names of the settings that an unsigned mount should have but that this one lacks.</summary>
-    /// <param name="isTenants">Whether a tenant owns the mount, so that its base URL is not a boundary.</param>
+    /// <param name="isTenants">Whether a tenant owns the mount, so that the settings give it no base URL.</param>
     public IEnumerable<string> GetMissingRestrictions(bool isTenants)
     {
-        if (isTenants && Settings.Sources.Count == 0) yield return nameof(Settings.Sources);
+        if (isTenants && Settings is { Sources: [], BaseUrl: null or "" }) yield return nameof(Settings.Sources);
         if (!RestrictsSizes) yield return nameof(Settings.Sizes);
         if (Settings.Options.Count == 0 && Dialect is not NextJs.NextJsDialect) yield return nameof(Settings.Options);
         if (!Settings.PlainSources) yield return nameof(Settings.PlainSources);
@@ -85,6 +85,7 @@ public sealed class DialectMount
         BaseUrl = Settings.BaseUrl is { Length: > 0 } url ? (url.EndsWith('/') ? url : url + "/") : rules.BaseUrl,
         MountPrefix = PathPrefix,
         MountOptions = Settings.Options.Count == 0 ? null : new(Settings.Options),
+        IgnoredOptions = Settings.IgnoreOptions,
         AllowsSvg = Settings.AllowSvg,
         RespectsOrientation = Settings.RespectOrientation,
         IgnoresSmart = Settings.IgnoreSmart,
@@ -96,24 +97,18 @@ public sealed class DialectMount
     };
 
     /// <summary>Returns the owner's signing policy with this mount's key and its rule for unsigned URLs.</summary>
-    public SigningPolicy Apply(SigningPolicy signing) =>
-        _ownPairs is null && Settings is { AllowUnsigned: false, SignatureLength: 0 } ? signing : signing with
-        {
-            Pairs = _ownPairs ?? signing.Pairs,
-            HasOwnKey = _ownPairs is not null || signing.HasOwnKey,
-            SignatureLength = Settings.SignatureLength,
-            // A mount with its own key requires signatures even if the rest of the server does not.
-            AllowsUnsigned = Settings.AllowUnsigned || (_ownPairs is null && signing.AllowsUnsigned),
-        };
-
-    /// <summary>Parses a URL like <see cref="IUrlDialect.Parse"/>, and checks its size, quality and sources.</summary>
-    /// <param name="target">The request target without <see cref="PathPrefix"/>.</param>
-    public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules)
+    public SigningPolicy Apply(SigningPolicy signing) => signing with
     {
-        var result = Dialect.Parse(target, signing, rules);
-        if (ProtectedSourceCheck.Rejects(result, Dialect, target, signing, rules)) return new SignatureRequired();
-        if (CheckSources(result) is { } variant) return new InvalidUrl(variant);
-        if (result is not ParsedImageUrl parsed) return result;
+        Pairs = _ownPairs ?? signing.Pairs,
+        SignatureLength = Settings.SignatureLength,
+        // A mount with its own key requires signatures even if the rest of the server does not.
+        AllowsUnsigned = Settings.AllowUnsigned || (_ownPairs is null && signing.AllowsUnsigned),
+        AllowsUnsignedFiles = Settings.AllowUnsignedFiles,
+    };
+
+    /// <summary>Checks the size and the quality of a URL, and adds the limit on the size of its result.</summary>
+    internal UrlParseResult Restrict(ParsedImageUrl parsed, ImageUrlRules rules)
+    {
         if ((CheckSize(parsed) ?? CheckQuality(parsed)) is { } error) return new InvalidUrl(error);
         if (rules.KeepsHdr && Dialect is not Imgproxy.ImgproxyDialect) parsed = KeepHdr(parsed);
         if (rules.KeepsDamagedJpeg) parsed = parsed with { Url = parsed.Url with { KeepsDamagedJpeg = true } };
@@ -128,9 +123,6 @@ public sealed class DialectMount
             Transform = CanonicalTransform.Normalize(parsed.Url.Transform with { KeepsHdr = true }),
         },
     };
-
-    private ImageUrlError? CheckSources(UrlParseResult result) =>
-        Settings.PlainSources ? PlainSourceCheck.Check(result) : null;
 
     // A URL that matches a wildcard could have requested the larger size directly.
     private SizeBound? GetBound(RequestedSize size) =>

@@ -27,7 +27,8 @@ public static class DialectSettingsCheck
             return $"'{settings.Name}' is not a dialect. Use one of {string.Join(", ", UrlDialects.Names)}.";
         var error = CheckPrefix(settings.PathPrefix) ?? CheckHost(settings.Host) ?? CheckSources(settings)
             ?? CheckOutput(settings) ?? CheckMaxSize(settings, dialect) ?? CheckOptions(settings.Options)
-            ?? CheckKey(settings.Key, dialect) ?? CheckLength(settings.SignatureLength);
+            ?? CheckIgnored(settings.IgnoreOptions) ?? CheckKey(settings.Key, dialect)
+            ?? CheckLength(settings.SignatureLength);
         return error is null ? null : $"The dialect {settings.Name} is invalid: {error}";
     }
 
@@ -90,6 +91,11 @@ public static class DialectSettingsCheck
     private static string? CheckOptions(IReadOnlyList<string> options) => options
         .Where(option => option is null || !IsSegment(option.Split('=')[0]))
         .Select(option => $"the option '{option}' must have the form NAME or NAME=VALUE, such as fit=cover.")
+        .FirstOrDefault();
+
+    private static string? CheckIgnored(IReadOnlyList<string> names) => names
+        .Where(name => name is null || !IsSegment(name))
+        .Select(name => $"the ignored option '{name}' must be a name without a value, such as txt.")
         .FirstOrDefault();
 
     private static string? CheckLength(int length) =>

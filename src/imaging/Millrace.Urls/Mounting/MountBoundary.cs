@@ -1,43 +1,36 @@
 using System.IO.Enumeration;
-using Millrace.Imaging.Dialects;
-using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Mounting;
 
-/// <summary>Decides which of its owner's sources a mount serves, as an image, a watermark or a fallback.</summary>
-public static class MountBoundary
+/// <summary>Finds the sources that a mount names in its base URL and its list.</summary>
+internal static class MountBoundary
 {
-    /// <summary>Returns the list for one of the server's mounts, or null if only the server's list applies.</summary>
-    public static SourceAllowList? ForServer(DialectMount mount, string baseUrl) =>
-        mount is { Settings.Sources: [], IsUnsigned: false } ? null : CreateList(mount.Settings.Sources, baseUrl);
+    private const string Originals = "original:///";
 
-    /// <summary>Returns the list for a tenant's mount, or null if the mount lists no sources.</summary>
-    public static SourceAllowList? ForTenant(DialectMount mount) =>
-        mount.Settings.Sources is [] ? null : CreateList(mount.Settings.Sources, mount.Settings.BaseUrl ?? "");
-
-    /// <summary>
-    /// Returns whether an unsigned mount without a list must reject a source. Such a mount accepts absolute URLs on all
-    /// allowed hosts, but neither a path that climbs out of its base URL nor a stored file outside it.
-    /// </summary>
-    public static bool LeavesBaseUrl(DialectMount mount, SigningPolicy signing, string? source)
+    /// <summary>Returns the listed prefixes, and the base URL unless one of them names a part of it.</summary>
+    public static IReadOnlyList<string> GetPrefixes(DialectMount mount, string baseUrl)
     {
-        if (source is null || mount.Settings is not { Sources: [], BaseUrl: { Length: > 0 } baseUrl }) return false;
-        return (mount.IsUnsigned || signing.AllowsUnsigned) && Leaves(ToDirectory(baseUrl), source);
+        var listed = mount.Settings.Sources;
+        if (baseUrl.Length == 0) return listed;
+        var prefix = ToPrefix(baseUrl);
+        return listed.Any(source => NamesPart(source, prefix)) ? listed : [.. listed, prefix];
     }
 
-    private static bool Leaves(string directory, string source) =>
-        source.StartsWith(directory, StringComparison.Ordinal)
-            ? WebUrl.HasParentSegment(source) && !new SourceAllowList([directory]).AllowsSource(source)
-            : !WebUrl.IsWeb(source);
+    /// <summary>Returns null for an empty list, which would allow every source.</summary>
+    public static SourceAllowList? ToList(IReadOnlyList<string> prefixes) => prefixes.Count == 0 ? null : new(prefixes);
 
-    private static SourceAllowList? CreateList(IReadOnlyList<string> listed, string baseUrl)
+    public static bool IsOriginal(string source) => source.StartsWith("original:", StringComparison.Ordinal);
+
+    /// <summary>Returns whether a prefix names some of the originals, but not all.</summary>
+    public static bool IsOriginalDirectory(string prefix) =>
+        prefix.StartsWith(Originals, StringComparison.Ordinal) && prefix[Originals.Length..].Trim('*', '/').Length > 0;
+
+    // imgproxy's base URL is plain text, which can end inside a name or a query, as in get?file=.
+    private static string ToPrefix(string baseUrl)
     {
-        var directory = ToDirectory(baseUrl);
-        if (baseUrl.Length > 0 && !listed.Any(source => NamesPart(source, directory))) listed = [.. listed, directory];
-        return listed.Count == 0 ? null : new(listed);
+        var prefix = char.IsLetterOrDigit(baseUrl[^1]) ? baseUrl + "/" : baseUrl;
+        return SourceAllowList.Normalize(prefix);
     }
-
-    private static string ToDirectory(string url) => url.EndsWith('/') ? url : url + "/";
 
     // Returns whether a source pattern, whose * matches within one segment, lies inside a directory URL.
     private static bool NamesPart(string source, string directory)

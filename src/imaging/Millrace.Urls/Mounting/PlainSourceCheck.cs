@@ -6,16 +6,11 @@ namespace Millrace.Urls.Mounting;
 /// <summary>Rejects the spellings with which a visitor could give one file any number of cache entries.</summary>
 internal static partial class PlainSourceCheck
 {
-    public static ImageUrlError? Check(UrlParseResult parsed) => parsed switch
-    {
-        ParsedImageUrl { Url: var url } => Check(url.Source) ?? Check(url.FallbackSource)
-            ?? url.WatermarkSources?.Select(Check).FirstOrDefault(error => error is not null),
-        ParsedInfoUrl info => Check(info.Url.Source),
-        _ => null,
-    };
+    public static ImageUrlError? Check(ParsedUrl parsed) =>
+        parsed.GetSources().Select(Check).FirstOrDefault(error => error is not null);
 
-    private static ImageUrlError? Check(string? source) =>
-        source is null || (!RedundantPart().IsMatch(source.Split("://", 2)[^1]) && IsNormalized(source))
+    private static ImageUrlError? Check(string source) =>
+        !RedundantPart().IsMatch(source.Split("://", 2)[^1]) && IsNormalized(source)
             ? null
             : ImageUrlError.Create(
                 "source", source.Split('/')[^1], "a source without a query, empty segments or needless escapes");

@@ -48,7 +48,7 @@ public sealed class SourceAllowList(IReadOnlyList<string> allowed, IReadOnlyList
     private bool IsListedWithoutQuery(string source) =>
         source.IndexOf('?') is var query && (query < 0 || _exact.Contains(source) || IsListed(source[..query]));
 
-    private static string Normalize(string source) =>
+    internal static string Normalize(string source) =>
         WebUrl.IsWeb(source) && Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url)
             ? url.AbsoluteUri
             : LocalUrl.RemoveDotSegments(source);

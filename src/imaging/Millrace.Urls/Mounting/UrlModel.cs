@@ -22,9 +22,14 @@ public enum UrlModel
 /// </summary>
 public static class UrlModelHints
 {
-    /// <summary>The reason that an unsigned URL of the site cannot name an original.</summary>
-    public const string SignatureRequired = "Only a signed URL can use a stored original. Sign the URL, or allow "
-        + "unsigned URLs for all originals, in the console or with 'millrace pictures change NAME --unsigned'.";
+    /// <summary>The reason that an unsigned URL cannot name an original.</summary>
+    public const string SignatureRequired = "This original is not published. Sign the URL, or publish its directory "
+        + "with a dialect whose base URL is like original:///public/. If no dialect does that, 'millrace pictures "
+        + "change NAME --unsigned' opens all originals.";
+
+    /// <summary>The reason that a URL cannot name a source outside its mount.</summary>
+    public const string OutsideMount = "The source is not in the list of allowed sources. It must be under the "
+        + "dialect's base URL, or in the dialect's Sources.";
 
     private const string ServerUrl = " The URL names no tenant, and Pictures:Site is not set, so";
     private const string TenantUrl = " The URL names a tenant by its /t/ prefix or its host name, so";

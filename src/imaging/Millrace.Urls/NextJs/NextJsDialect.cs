@@ -24,6 +24,8 @@ public sealed class NextJsDialect : IUrlDialect
     public UrlParseResult Parse(string target, SigningPolicy signing, ImageUrlRules rules) =>
         NextJsUrlReader.Read(target, rules);
 
+    public string? FindContentOption(string ignored) => null;
+
     public string GetExample(string path) => $"{FixedPath}?url={Uri.EscapeDataString("/" + path)}&w=640&q=75";
 
     public ErrorResponse? FormatError(UrlFailure failure) => new(

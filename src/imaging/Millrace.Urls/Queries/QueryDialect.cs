@@ -25,6 +25,8 @@ public abstract class QueryDialect : IUrlDialect
 
     public abstract string GetExample(string path);
 
+    public abstract string? FindContentOption(string ignored);
+
     public virtual byte[]? DecodeKey(string text) => Encoding.UTF8.GetBytes(text);
 
     public virtual CachePolicy? GetCachePolicy(ImageUrl url, TimeSpan? ttl, TimeSpan? sourceMaxAge) => null;
@@ -43,7 +45,8 @@ public abstract class QueryDialect : IUrlDialect
         if (signed.Parameters.Count > ParametersMax)
             return Reject("path", target, $"at most {ParametersMax} parameters");
         var url = signed.Without(SignatureName);
-        if (!IsAuthorized(url, signed.Find(SignatureName), signing, rules)) return new InvalidSignature();
+        var signature = signing.Pairs.Count > 0 ? signed.Find(SignatureName) : null;
+        if (!IsAuthorized(url, signature, signing, rules)) return new InvalidSignature();
         if (url.Path is not ['/', .., not '/'] || ResolveSource(url.Path[1..], rules.BaseUrl) is not { } source)
         {
             return Reject("source", url.Path, rules.BaseUrl.Length > 0
@@ -52,10 +55,10 @@ public abstract class QueryDialect : IUrlDialect
         }
         var (options, stamp) = (GetOptions(url), FindStamp(url));
         var result = Build(source, options, rules);
-        return options.CheckAllowed(rules.MountOptions) is { } error ? new InvalidUrl(error)
-            : result is ParsedImageUrl image
-                ? image with { Url = options.Report(image.Url) with { SourceStamp = stamp } }
-                : result;
+        if (options.CheckAllowed(rules.MountOptions) is { } error) return new InvalidUrl(error);
+        if (result is not ParsedImageUrl image) return result;
+        var reported = options.Report(image.Url) with { SourceStamp = stamp };
+        return image with { Url = reported, IsSigned = signature is not null };
     }
 
     public ErrorResponse? FormatError(UrlFailure failure) => failure.Kind switch
@@ -100,7 +103,7 @@ public abstract class QueryDialect : IUrlDialect
     // An application signs the whole path, which includes the mount's prefix unless a proxy has added it.
     private bool IsAuthorized(QueryUrl url, string? signature, SigningPolicy signing, ImageUrlRules rules)
     {
-        if (signature is null || signing.Pairs.Count == 0) return signing.AllowsUnsigned || IsPublic(url, signing);
+        if (signature is null) return signing.AllowsUnsigned || IsPublic(url, signing);
         return Matches(url)
             || (rules.MountPrefix.Length > 0 && Matches(url with { Path = rules.MountPrefix + url.Path }));
 

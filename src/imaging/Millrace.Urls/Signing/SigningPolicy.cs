@@ -13,14 +13,9 @@ public sealed record SigningPolicy(IReadOnlyList<UrlSigningPair> Pairs, int Sign
     /// <summary>The number of characters to which thumbor signatures are truncated, or 0 for no truncation.</summary>
     public int SignatureLength { get; init; }
 
-    /// <summary>Whether <see cref="Pairs"/> has the mount's own key instead of the owner's pairs.</summary>
-    public bool HasOwnKey { get; init; }
-
     /// <summary>Whether unsigned URLs are accepted.</summary>
     public bool AllowsUnsigned { get; init; }
 
-    /// <summary>
-    /// Selects the sources that a URL can name only if one of <see cref="Pairs"/> has signed it. Null selects none.
-    /// </summary>
-    public Func<string, bool>? IsProtected { get; init; }
+    /// <summary>Whether an ImageSharp.Web URL without commands needs no signature.</summary>
+    public bool AllowsUnsignedFiles { get; init; }
 }

@@ -41,8 +41,11 @@ public sealed class ThumborDialect : IUrlDialect
         if (ResolveSource(draft.Source, rules) is not { } source) return Reject("source", draft.Source, SourceAllowed);
         if (rules.IgnoresSmart) draft.Layout = draft.Layout with { IsSmart = false };
         RemoveUnsupported(draft);
-        return draft.IsMeta ? BuildMeta(draft, source, rules) : BuildImage(draft, source, rules);
+        var result = draft.IsMeta ? BuildMeta(draft, source, rules) : BuildImage(draft, source, rules);
+        return result is ParsedUrl parsed ? parsed with { IsSigned = signature != ThumborSignature.Unsigned } : result;
     }
+
+    public string? FindContentOption(string ignored) => ThumborFilters.FindContentOption(ignored);
 
     public ErrorResponse? FormatError(UrlFailure failure) => failure.Kind switch
     {
@@ -89,7 +92,7 @@ public sealed class ThumborDialect : IUrlDialect
         if (draft.Layout.Padding != default && !draft.Layout.Fills && !draft.HasPaddingFilter)
         {
             draft.Layout = draft.Layout with { Padding = default };
-            draft.Ignored.Add("padding without fill()");
+            draft.Ignored.Add("the padding of a URL that has no fill filter");
         }
     }
 

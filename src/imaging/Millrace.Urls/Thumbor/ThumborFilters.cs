@@ -6,11 +6,19 @@ using Millrace.Imaging.Transforms;
 namespace Millrace.Urls.Thumbor;
 
 /// <summary>
-/// Applies the filters of a thumbor URL. As in thumbor, a filter with an unknown name or invalid arguments is skipped.
+/// Applies the filters of a thumbor URL. As in thumbor, a filter with an unknown name or invalid arguments is skipped,
+/// but the mount rejects the URL if that filter would change the content.
 /// </summary>
 internal static class ThumborFilters
 {
     private const string Expire = "expire";
+
+    // The filters of thumbor and imagor that add, hide or move content.
+    private static readonly HashSet<string> ContentFilters =
+    [
+        "blur", "convolution", "crop", "detections", "draw_detections", "extract_focal", "image", "label", "orient",
+        "padding", "page", "pixelate", "redact", "redact_oval", "rotate", "round_corner", "text", "trim", "watermark",
+    ];
 
     // A filter returns false if it was skipped, or if a part of it has no effect.
     private static readonly Dictionary<string, Func<string[], ThumborDraft, bool>> Filters = new(StringComparer.Ordinal)
@@ -75,6 +83,14 @@ internal static class ThumborFilters
         return text.Split('(', '%')[0] == Expire
             ? ImageUrlError.Create(Expire, text, "expire(TIME), with the Unix time in milliseconds")
             : null;
+    }
+
+    /// <inheritdoc cref="IUrlDialect.FindContentOption"/>
+    public static string? FindContentOption(string ignored)
+    {
+        // After a stray or encoded colon, one entry can contain further filters.
+        var parts = Uri.UnescapeDataString(ignored).Split(':');
+        return parts.Select(part => part.Split('(')[0].Trim()).FirstOrDefault(ContentFilters.Contains);
     }
 
     private static bool SetExpiration(string[] arguments, ThumborDraft draft)

@@ -29,9 +29,8 @@ internal static class ThumborWatermark
 
         var markup = $"<span color='#{TransformSerializer.Color(color)}'>{SecurityElement.Escape(text)}</span>";
         var label = new Watermark(Watermark.Text + markup) { Size = new(default, new(height)) };
-        // The font is not supported.
-        return WatermarkValues.IsDrawable(markup) && Add(label, arguments, transparencyAt: 5, draft)
-            && arguments.Length < 7;
+        if (arguments.Length > 6) draft.Ignored.Add("the font of a label");
+        return WatermarkValues.IsDrawable(markup) && Add(label, arguments, transparencyAt: 5, draft);
     }
 
     private static bool Add(Watermark mark, string[] arguments, int transparencyAt, ThumborDraft draft)

@@ -39,7 +39,7 @@ internal static class CacheKey
         var (tenant, sources) = (request.Owner.Caller.Tenant, request.Owner.Sources);
         var input = new CacheKeyInput(
             tenant, sources.IsServer, request.Accept, url, info, sources.Restriction?.Text,
-            request.Original?.Stored.Version);
+            request.Original?.Stored.Version, request.IsTrusted);
         JsonSerializer.Serialize(writer, input, CacheKeyJsonContext.Default.CacheKeyInput);
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         hash.AppendData(buffer.WrittenSpan);
@@ -60,8 +60,10 @@ internal static class CacheKey
 
 /// <param name="AllowedSources">The sources of the dialect, which decide whether a redirect is followed.</param>
 /// <param name="Original">The version of the source if it is a stored original.</param>
+/// <param name="IsTrusted">Whether the source may have a private address that other requests cannot reach.</param>
 internal sealed record CacheKeyInput(
-    string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info, string? AllowedSources, Guid? Original);
+    string Tenant, bool IsServer, string Accept, ImageUrl Url, InfoUrl? Info, string? AllowedSources, Guid? Original,
+    bool IsTrusted);
 
 /// <summary>Writes an object as its text, which must contain all of its values.</summary>
 internal sealed class TextConverter<T> : JsonConverter<T>

@@ -16,8 +16,8 @@ public sealed record ImageInfoOptions
     public bool? Enabled { get; init; }
 
     /// <summary>
-    /// Whether <c>/info</c> URLs return location data, such as GPS coordinates. Anyone who has the URL of an image may
-    /// be able to request its metadata. Default: false.
+    /// Whether signed <c>/info</c> URLs return location data, such as GPS coordinates. Unsigned ones return it only if
+    /// their dialect's <c>Options</c> also list <c>info</c>. Default: false.
     /// </summary>
     public bool Location { get; init; }
 

@@ -22,7 +22,10 @@ internal sealed class ImageProcessor(
     {
         var source = fetched.Upload.Source.Span;
         var header = ReadHeader(source);
-        if (request.Url.Hash is { } hash && !hash.Matches(source))
+
+        // The outcome would let a visitor test guesses about a file that is not an image.
+        var isReadable = header is not null || request.Url.IsRaw;
+        if (isReadable && request.Url.Hash is { } hash && !hash.Matches(source))
             return (header, Problem.Create(ImageUrlProblems.HashMismatch));
         if (request.Url.IsRaw) return (header, null);
         if (header is null && fetched.IsRedirectedToPage) return (null, SourceProblems.RedirectedToPage());

@@ -7,6 +7,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery;
 
@@ -15,6 +16,12 @@ namespace Millrace.Edge.Delivery;
 /// <param name="Vary">The Vary header of the response, or an empty string.</param>
 internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Accept, string Vary)
 {
+    /// <summary>What the URL is permitted. <see cref="Url"/> has already been limited to it.</summary>
+    public UrlGrant Grant { get; init; } = UrlGrant.Minimal;
+
+    /// <inheritdoc cref="SourceRequest.IsTrusted"/>
+    public bool IsTrusted { get; init; }
+
     /// <summary>The requested metadata, or null if the request is for an image.</summary>
     public InfoUrl? Info { get; init; }
 
@@ -33,7 +40,8 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     /// <summary>The status of a complete response. Only a fallback image can have a status other than 200.</summary>
     public int Status { get; init; } = 200;
 
-    public SourceRequest Source => new(Owner.Caller.Tenant, Url.Source, Owner.Sources) { Original = Original };
+    public SourceRequest Source =>
+        new(Owner.Caller.Tenant, Url.Source, Owner.Sources) { Original = Original, IsTrusted = IsTrusted };
 
     /// <summary>The frame to read if the source is a video, or null if the request needs the whole file.</summary>
     public VideoStill? Still => Url is { IsRaw: false, Hash: null } && Info is not { Hashes.Count: > 0 }

@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
+using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Health;
+using Millrace.Edge.Http.Telemetry;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
@@ -15,7 +17,7 @@ namespace Millrace.Edge.Delivery;
 /// </summary>
 internal sealed class ImageRequestParser(
     OwnerPolicies owners, IOptions<ImageServingOptions> options, IOptions<ImageInfoOptions> info, TimeProvider time,
-    IWorkerBuilds? workers = null)
+    IWorkerBuilds? workers = null, PrivateHosts? privateHosts = null)
 {
     private static readonly string[] ReservedPrefixes = [.. DialectSettingsCheck.ReservedPrefixes];
 
@@ -37,40 +39,49 @@ internal sealed class ImageRequestParser(
         return target.IndexOf('/', 1) >= 0 || AllowsSingleSegment(context.Request, target) ? target : null;
     }
 
-    /// <summary>Returns the request, or null and an error.</summary>
-    public ParsedRequest? Parse(HttpRequest http, string target, out Problem? problem)
+    public Result<ParsedRequest, Problem> Parse(HttpRequest http, string rawTarget)
     {
-        if (owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out problem) is not { } owner) return null;
+        var found = owners.Find(http.Host.Host.ToLowerInvariant(), rawTarget);
+        if (!found.IsSuccess) return found.Error;
+        var (owner, target) = found.Value;
         http.HttpContext.Features.Set<IProblemFormatter>(owner);
         var accept = http.Headers.Accept.ToString();
         var parsed = _recent.Find(owner, target, accept);
         if (parsed is null)
         {
-            if (Parse(http.Headers, target, owner, out problem) is not { } request) return null;
-            parsed = new(request, CacheKey.Compute(request));
+            var request = Parse(http, target, owner);
+            if (!request.IsSuccess) return request.Error;
+            parsed = new(request.Value, CacheKey.Compute(request.Value));
             // With client hints, the result also depends on other headers.
             if (!options.Value.ClientHints) _recent.Add(target, accept, parsed);
         }
-        problem = CheckExpiration(parsed.Request.Url);
-        return problem is null ? parsed : null;
+        if (CheckExpiration(parsed.Request.Url) is { } expired) return expired;
+        return parsed;
     }
 
-    private ImageRequest? Parse(IHeaderDictionary headers, string target, OwnerPolicy owner, out Problem? problem)
+    private Result<ImageRequest, Problem> Parse(HttpRequest http, string target, OwnerPolicy owner)
     {
-        var rules = options.Value.ClientHints ? ClientHints.From(headers).Apply(owner.Rules) : owner.Rules;
-        var result = owner.Mount.Parse(target, owner.Signing, rules);
+        var rules = options.Value.ClientHints ? ClientHints.From(http.Headers).Apply(owner.Rules) : owner.Rules;
+        var result = owner.Policy.Parse(target, rules);
+        if (result is SourceOutsideMount(var source, var isEncrypted))
+            RequestLogData.From(http.HttpContext).Source = isEncrypted ? LoggedSource.Encrypted : source;
         var request = result switch
         {
-            ParsedImageUrl image => Negotiate(headers, target, owner, image.Url),
+            ParsedImageUrl image => Negotiate(http.Headers, target, owner, image.Url),
             ParsedInfoUrl parsed when info.Value.IsEnabled(owner.Rules) => ImageRequest.ForInfo(owner, parsed.Url),
             _ => null,
         };
-        problem = request is null ? ToProblem(result) : null;
-        return request;
+        if (request is null) return ToProblem(result);
+        var grant = owner.Policy.GetGrant((ParsedUrl)result);
+
+        // The handler has already checked the secret.
+        var isAuthenticated = grant.IsSigned || options.Value.Secret.Length > 0;
+        return request with { Grant = grant, IsTrusted = privateHosts is not null && isAuthenticated };
     }
 
     private bool AllowsSingleSegment(HttpRequest http, string target) =>
-        owners.Find(http.Host.Host.ToLowerInvariant(), ref target, out _)?.Mount.Dialect.AllowsSingleSegment == true;
+        owners.Find(http.Host.Host.ToLowerInvariant(), target) is { IsSuccess: true } found
+        && found.Value.Owner.Mount.Dialect.AllowsSingleSegment;
 
     // A request to a proxy has the scheme and the host before the path.
     private static string RemoveAuthority(string target)
@@ -99,7 +110,7 @@ internal sealed class ImageRequestParser(
         return GetTransform(ClientHints.Sample.Apply(owner.Rules)) != GetTransform(owner.Rules);
 
         Transform? GetTransform(ImageUrlRules rules) =>
-            (owner.Mount.Dialect.Parse(target, owner.Signing, rules) as ParsedImageUrl)?.Url.Transform;
+            (owner.Mount.Dialect.Parse(target, owner.Policy.Signing, rules) as ParsedImageUrl)?.Url.Transform;
     }
 
     // Accept headers that select the same format share a cache entry. WebP is included even if it is not negotiable,
@@ -116,7 +127,8 @@ internal sealed class ImageRequestParser(
     {
         InvalidUrl invalid => ImageUrlProblems.From(invalid.Error),
         ParsedInfoUrl => ImageUrlProblems.ForDisabledInfo(),
-        SignatureRequired => ImageUrlProblems.ForMissingSignature(),
+        SignatureRequired => SourceProblems.NotAllowed() with { Detail = UrlModelHints.SignatureRequired },
+        SourceOutsideMount => SourceProblems.NotAllowed() with { Detail = UrlModelHints.OutsideMount },
         _ => Problem.Create(ImageUrlProblems.SignatureInvalid),
     };
 

@@ -39,8 +39,9 @@ internal sealed class ImageUrlHandler(
         if (secret.Check(context.Request) is { } denied) return ProblemWriter.WriteAsync(context, denied);
 
         // Nothing is fetched, rate-limited or metered until the signature has been verified.
-        if (parser.Parse(context.Request, target, out var problem) is not { } parsed)
-            return ProblemWriter.WriteAsync(context, problem!);
+        var result = parser.Parse(context.Request, target);
+        if (!result.IsSuccess) return ProblemWriter.WriteAsync(context, result.Error);
+        var parsed = result.Value;
         var url = parsed.Request.Url;
         RequestLogData.From(context).Source = url.IsSourceEncrypted ? LoggedSource.Encrypted : url.Source;
         var caller = parsed.Request.Owner.Caller;
@@ -75,8 +76,6 @@ internal sealed class ImageUrlHandler(
     private async Task<Problem?> ServeOrFallBackAsync(
         HttpContext context, RequestUsage usage, ParsedRequest parsed)
     {
-        if (parsed.Request.Owner.LeavesBaseUrl(parsed.Request.Url))
-            return ImageUrlProblems.AdaptForImageUrl(SourceProblems.NotAllowed());
         if (await ServeAsync(context, usage, parsed) is not { } problem) return null;
         problem = ImageUrlProblems.AdaptForImageUrl(problem);
         if (!ImageUrlProblems.AllowsFallback(problem)) return problem;

@@ -75,8 +75,10 @@ internal static class ImageUrlProblems
             InvalidUrl with { Advice = advice }, "No URL dialect is served at this host name and path.");
     }
 
-    public static Problem ForMissingSignature() =>
-        SourceProblems.NotAllowed() with { Detail = UrlModelHints.SignatureRequired };
+    public static Problem ForMissingWatermark() => From(new(
+        "watermark", "wm",
+        "watermark_url or watermark_text, or set Pictures:Watermark, because no watermark is configured. To serve the "
+        + "image without one, list watermark in the dialect's IgnoreOptions"));
 
     /// <summary>Says where the pairs, sources or presets of a URL's model are configured.</summary>
     public static Problem AddHint(Problem problem, UrlModel model) =>

@@ -1,8 +1,6 @@
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Regions;
@@ -10,13 +8,16 @@ using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
-using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
 
+/// <summary>A request target with its owner.</summary>
+/// <param name="Target">The raw request target, without path prefixes and the tenant prefix.</param>
+internal readonly record struct OwnedUrl(OwnerPolicy Owner, string Target);
+
 /// <summary>
 /// Finds the owner of an image URL: the tenant with the host name, otherwise the tenant in a <c>/t/TENANT/</c> prefix,
-/// otherwise the site or the server. Then finds the owner's dialect for the rest of the URL.
+/// otherwise the site or the server. Then finds the owner's mount for the rest of the URL.
 /// </summary>
 /// <param name="rules">The rules for the server's own URLs.</param>
 /// <param name="identities">The known tenants, or null in open mode, where any tenant name is accepted.</param>
@@ -25,144 +26,85 @@ internal sealed class OwnerPolicies(
     SiteTenant site, IRegionDirectory regions, IdentityCache? identities = null, WithoutApi? withoutApi = null)
 {
     private const string TenantPrefix = "/t/";
-    private static readonly TenantExtras NoExtras = new();
 
-    // A tenant's settings are replaced as a whole when they change, so they can serve as the key.
-    private readonly ConditionalWeakTable<TenantExtras, MountedDialect[]> _tenantDialects = [];
-    private readonly ConditionalWeakTable<TenantExtras, SiteRules> _siteRules = [];
+    private readonly OwnerMounts _mounts = new(
+        new(rules.PathPrefix, options.Value.CreateSigningPolicy(identities is null && withoutApi is null), server.All),
+        rules, options.Value.FallbackSource, hasApi: withoutApi is null);
 
-    private readonly ImageUrlRules _tenantRules = rules.GetInheritedRules();
-
-    private readonly SigningPolicy _serverSigning =
-        options.Value.CreateSigningPolicy(isOpen: identities is null && withoutApi is null);
-
-    /// <summary>Returns the owner's policy, or null and an error.</summary>
     /// <param name="host">The lowercase host name, without a port.</param>
-    /// <param name="target">The raw request target. Path prefixes and the tenant prefix are removed from it.</param>
-    public OwnerPolicy? Find(string host, ref string target, out Problem? problem)
+    /// <param name="target">The raw request target.</param>
+    public Result<OwnedUrl, Problem> Find(string host, string target)
     {
         if (target.StartsWith(rules.PathPrefix, StringComparison.Ordinal)) target = target[rules.PathPrefix.Length..];
-        if (FindOwner(host, ref target, out problem) is not var (caller, model)) return null;
+        var found = FindOwner(host, target);
+        if (!found.IsSuccess) return found.Error;
+        var (caller, model, rest) = found.Value;
 
         // This precedes all other checks, because a region receives neither the dialects nor the keys of such a tenant.
-        problem = regions.CheckResidency(caller);
-        if (problem is not null) return null;
-        if (MountedDialect.Find(GetDialects(caller, model), host, ref target) is { } dialect)
-            return model == UrlModel.Tenant ? ForTenant(caller, dialect) : ForServer(caller, dialect, model);
-        problem = ImageUrlProblems.ForUnknownDialect(model);
-        return null;
+        if (regions.CheckResidency(caller) is { } elsewhere) return elsewhere;
+        var mounts = model == UrlModel.Tenant
+            ? _mounts.ForTenant(caller.Extras, isSite: caller.Tenant == site.Id)
+            : _mounts.ForServer(caller.Extras, isSite: model == UrlModel.Site);
+        foreach (var (policy, sources, fallback) in mounts)
+        {
+            if (!policy.Mount.Matches(host, rest)) continue;
+            var effective = PlanErrors.GetEffectiveLimits(limits, caller.Limits);
+            var owner = new OwnerPolicy(caller, policy, sources, effective, fallback) { Model = model };
+            return new OwnedUrl(owner, rest[policy.Mount.PathPrefix.Length..]);
+        }
+        return ImageUrlProblems.ForUnknownDialect(model);
     }
 
-    private (Caller Caller, UrlModel Model)? FindOwner(string host, ref string target, out Problem? problem)
+    private Result<Ownership, Problem> FindOwner(string host, string target)
     {
-        problem = null;
-        if (withoutApi is not null) return (CreateUnlimitedCaller(null), UrlModel.Only);
-        if (identities is null) return (CreateUnlimitedCaller(RemoveTenantPrefix(ref target)), UrlModel.Only);
+        if (withoutApi is not null) return CreateUnlimited(options.Value.Tenant, UrlModel.Only, target);
+        var named = FindTenantName(target);
+        var rest = named is null ? target : target[(TenantPrefix.Length + named.Length)..];
+        if (identities is null) return CreateUnlimited(named ?? options.Value.Tenant, UrlModel.Only, rest);
         if (identities.UsableTable is not { } table)
-        {
-            problem = Problem.Create(ProblemKinds.IdentityUnavailable) with { RetryAfter = TimeSpan.FromSeconds(1) };
-            return null;
-        }
-        var tenant = table.FindHost(host);
-        if (tenant.Standing == KeyStatus.Absent)
-        {
-            if (RemoveTenantPrefix(ref target) is not { } name)
-                return site.Id is { } id ? FindSite(table.FindTenant(id), out problem) : FindServer(table, out problem);
-            tenant = table.FindTenant(name);
-        }
-        problem = ToProblem(tenant.Standing);
-        return problem is null ? (tenant.Caller, UrlModel.Tenant) : null;
+            return Problem.Create(ProblemKinds.IdentityUnavailable) with { RetryAfter = TimeSpan.FromSeconds(1) };
+        var byHost = table.FindHost(host);
+        if (byHost.Standing != KeyStatus.Absent) return Check(byHost, UrlModel.Tenant, target);
+        if (named is not null) return Check(table.FindTenant(named), UrlModel.Tenant, rest);
+        return site.Id is { } id ? FindSite(table.FindTenant(id), target) : FindServer(table, target);
     }
 
-    private static Problem? ToProblem(KeyStatus status) => status switch
-    {
-        KeyStatus.Live => null,
-        KeyStatus.Suspended => Problem.Create(ProblemKinds.TenantSuspended),
-        _ => ImageUrlProblems.ForUnknownTenant(),
-    };
+    // An unknown site is an error, because its URLs would otherwise be served without its limits and usage records.
+    private static Result<Ownership, Problem> FindSite(KeyLookupResult tenant, string target) =>
+        tenant.Standing is KeyStatus.Absent or KeyStatus.Void
+            ? ImageUrlProblems.ForUnknownSite()
+            : Check(tenant, UrlModel.Site, target);
 
-    // Returns the tenant name, or null if the target has no tenant prefix.
-    private static string? RemoveTenantPrefix(ref string target)
+    // If the management service knows the server's tenant, that tenant's state, plan and signing pairs also apply.
+    private Result<Ownership, Problem> FindServer(IdentityTable table, string target)
+    {
+        var tenant = table.FindTenant(options.Value.Tenant);
+        return tenant.Standing == KeyStatus.Absent
+            ? CreateUnlimited(options.Value.Tenant, UrlModel.Server, target)
+            : Check(tenant, UrlModel.Only, target);
+    }
+
+    private static Result<Ownership, Problem> Check(KeyLookupResult tenant, UrlModel model, string target) =>
+        tenant.Standing switch
+        {
+            KeyStatus.Live => new Ownership(tenant.Caller, model, target),
+            KeyStatus.Suspended => Problem.Create(ProblemKinds.TenantSuspended),
+            _ => ImageUrlProblems.ForUnknownTenant(),
+        };
+
+    private static Ownership CreateUnlimited(string tenant, UrlModel model, string target) =>
+        new(new(tenant, null, KeyScopes.Convert, null, null), model, target);
+
+    // Returns null if the target has no tenant prefix.
+    private static string? FindTenantName(string target)
     {
         if (!target.StartsWith(TenantPrefix, StringComparison.Ordinal)) return null;
         var end = target.IndexOf('/', TenantPrefix.Length);
-        if (end < 0 || !IdentityNames.IsValid(target[TenantPrefix.Length..end])) return null;
+        if (end < 0) return null;
         var name = target[TenantPrefix.Length..end];
-        target = target[end..];
-        return name;
+        return IdentityNames.IsValid(name) ? name : null;
     }
 
-    private Caller CreateUnlimitedCaller(string? tenant) =>
-        new(tenant ?? options.Value.Tenant, null, KeyScopes.Convert, null, null);
-
-    // An unknown site is an error, because its URLs would otherwise be served without its limits and usage records.
-    private static (Caller Caller, UrlModel Model)? FindSite(KeyLookupResult tenant, out Problem? problem)
-    {
-        problem = tenant.Standing is KeyStatus.Absent or KeyStatus.Void
-            ? ImageUrlProblems.ForUnknownSite()
-            : ToProblem(tenant.Standing);
-        return problem is null ? (tenant.Caller, UrlModel.Site) : null;
-    }
-
-    // If the management service knows the server's tenant, that tenant's state, plan and signing pairs also apply.
-    private (Caller Caller, UrlModel Model)? FindServer(IdentityTable table, out Problem? problem)
-    {
-        var tenant = table.FindTenant(options.Value.Tenant);
-        problem = tenant.Standing == KeyStatus.Absent ? null : ToProblem(tenant.Standing);
-        if (problem is not null) return null;
-        return tenant.Standing == KeyStatus.Live
-            ? (tenant.Caller, UrlModel.Only)
-            : (CreateUnlimitedCaller(null), UrlModel.Server);
-    }
-
-    private OwnerPolicy ForServer(Caller caller, MountedDialect dialect, UrlModel model)
-    {
-        var signing = model == UrlModel.Site ? GetSiteRules(caller).Signing : GetServerSigning(caller);
-
-        // The imgproxy command is unsigned by default, but settings such as ONLY_PRESETS restrict only its own dialect.
-        if (withoutApi is not null && dialect.Dialect != UrlDialects.Default)
-            signing = signing with { AllowsUnsigned = false };
-        return new(
-            caller, dialect.Mount.Apply(signing), dialect.Rules, SourcePolicy.Server.Restrict(dialect.Sources),
-            PlanErrors.GetEffectiveLimits(limits, caller.Limits), options.Value.FallbackSource)
-        { Mount = dialect.Mount, Model = model };
-    }
-
-    private SigningPolicy GetServerSigning(Caller caller) => caller.Extras is { SigningPairs: { Count: > 0 } pairs }
-        ? _serverSigning with { Pairs = [.. _serverSigning.Pairs, .. pairs] }
-        : _serverSigning;
-
-    private OwnerPolicy ForTenant(Caller caller, MountedDialect dialect)
-    {
-        var extras = caller.Extras ?? NoExtras;
-        var signing = new SigningPolicy(extras.SigningPairs, options.Value.SignatureSize)
-        {
-            AllowsUnsigned = extras.Pictures?.AllowsUnsigned ?? false,
-        };
-        return new(
-            caller, dialect.Mount.Apply(signing), dialect.Rules,
-            SourcePolicy.ForTenant(extras.Sources, extras.Originals).Restrict(dialect.Sources),
-            PlanErrors.GetEffectiveLimits(limits, caller.Limits), extras.Pictures?.Fallback)
-        { Mount = dialect.Mount, Model = UrlModel.Tenant };
-    }
-
-    private IReadOnlyList<MountedDialect> GetDialects(Caller caller, UrlModel model) => model switch
-    {
-        UrlModel.Tenant => GetTenantDialects(caller),
-        UrlModel.Site => GetSiteRules(caller).Dialects,
-        _ => server.All,
-    };
-
-    private SiteRules GetSiteRules(Caller tenant) =>
-        _siteRules.GetOrAdd(tenant.Extras ?? NoExtras, extras => SiteRules.Create(_serverSigning, server, extras));
-
-    // Tenants without presets and dialects share one entry.
-    private MountedDialect[] GetTenantDialects(Caller tenant) => _tenantDialects.GetOrAdd(
-        tenant.Extras is { Presets.Count: > 0 } or { Dialects: not null } ? tenant.Extras : NoExtras,
-        static (extras, inherited) =>
-        [
-            .. DialectMount.CreateAll(extras.Dialects ?? []).Select(mount => new MountedDialect(
-                mount, mount.Apply(inherited with { Presets = extras.Presets }), MountBoundary.ForTenant(mount))),
-        ],
-        _tenantRules);
+    /// <param name="Target">The request target without the tenant prefix.</param>
+    private readonly record struct Ownership(Caller Caller, UrlModel Model, string Target);
 }

@@ -3,7 +3,6 @@ using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
-using Millrace.Urls.Signing;
 
 namespace Millrace.Edge.Delivery;
 
@@ -12,25 +11,19 @@ namespace Millrace.Edge.Delivery;
 /// once per request, and every later step takes its rules from this value.
 /// </summary>
 /// <param name="Caller">The tenant that is rate-limited and billed.</param>
+/// <param name="Policy">What the URLs of the request's mount may do.</param>
 /// <param name="Sources">The sources that are allowed as an image, a watermark or a fallback.</param>
 /// <param name="Limits">The lower of the service's image limits and the plan's.</param>
 /// <param name="Fallback">The source of the fallback image, or null if there is none.</param>
 internal sealed record OwnerPolicy(
-    Caller Caller, SigningPolicy Signing, ImageUrlRules Rules, SourcePolicy Sources, ImageLimits Limits,
-    string? Fallback) : IProblemFormatter
+    Caller Caller, MountPolicy Policy, SourcePolicy Sources, ImageLimits Limits, string? Fallback) : IProblemFormatter
 {
-    /// <summary>The dialect of the request's URL.</summary>
-    public DialectMount Mount { get; init; } = DialectMount.Default;
+    public DialectMount Mount => Policy.Mount;
+
+    public ImageUrlRules Rules => Policy.Rules;
 
     /// <summary>The model that errors refer to.</summary>
     public UrlModel Model { get; init; }
-
-    public SourceRequest CreateSourceRequest(string source) => new(Caller.Tenant, source, Sources);
-
-    /// <summary>Returns whether the mount has no list of sources, and a URL names one outside its base URL.</summary>
-    public bool LeavesBaseUrl(ImageUrl url) => Sources.Restriction is null
-        && (LeavesBaseUrl(url.Source) || LeavesBaseUrl(url.FallbackSource)
-            || url.WatermarkSources?.Any(LeavesBaseUrl) == true);
 
     /// <summary>Returns an error in the format of the dialect, or null if the dialect uses problem details.</summary>
     public TextProblem? Format(Problem problem) =>
@@ -40,6 +33,4 @@ internal sealed record OwnerPolicy(
 
     public Problem Reword(Problem problem) =>
         ImageUrlProblems.AddImgproxyText(ImageUrlProblems.AddHint(problem, Model));
-
-    private bool LeavesBaseUrl(string? source) => MountBoundary.LeavesBaseUrl(Mount, Signing, source);
 }

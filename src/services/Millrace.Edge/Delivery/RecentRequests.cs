@@ -43,8 +43,7 @@ internal sealed class RecentRequests
     }
 
     private static bool ParsesIdentically(OwnerPolicy before, OwnerPolicy now) =>
-        before.Caller.Tenant == now.Caller.Tenant && before.Sources.IsServer == now.Sources.IsServer
-        && before.Signing == now.Signing && ReferenceEquals(before.Rules, now.Rules);
+        before.Caller.Tenant == now.Caller.Tenant && ReferenceEquals(before.Policy, now.Policy);
 
     private static uint GetHash(OwnerPolicy owner, string target, string accept) =>
         (uint)HashCode.Combine(owner.Caller.Tenant, target, accept);

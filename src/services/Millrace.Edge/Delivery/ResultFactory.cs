@@ -41,7 +41,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
     {
         var transform = source is null ? request.Url.Transform : request.ResolveTransform(source);
         var etag = request.Info is { } url
-            ? ResultETag.Compute(sourceHash, url, info.Value.Location ? Build : Build + " without location")
+            ? ResultETag.Compute(sourceHash, url, ShowsLocation(request) ? Build : Build + " without location")
             : ResultETag.Compute(sourceHash, transform, GetProducer(request));
         return new(etag, version, source, sourceBytes);
     }
@@ -57,6 +57,8 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         ConversionTiming timing) =>
         new(Describe(request, entry, entry.Source.Version), status, CreateBody(request, entry, source),
             new ConversionCharge(timing));
+
+    private bool ShowsLocation(ImageRequest request) => info.Value.Location && request.Grant.AllowsInfoLocation;
 
     private string GetProducer(ImageRequest request) =>
         request.Url.IsRaw ? "" : Build;
@@ -82,7 +84,7 @@ internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<I
         }
         var json = InfoResponse.Write(
             url, entry.Source.Header, entry.SourceBytes, InfoResponse.ComputeHashes(source, url), image,
-            info.Value.Location);
+            ShowsLocation(request));
         return new(json, InfoResponse.MediaType, image.Format, image.Share()) { IsDamaged = image.IsDamaged };
     }
 }

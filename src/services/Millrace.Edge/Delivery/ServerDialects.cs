@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
 using Millrace.Urls;
+using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery;
@@ -16,39 +18,34 @@ public sealed partial class ServerDialects
     public ServerDialects(ImageServingOptions options, SourceOptions sources, ImageUrlRules rules)
     {
         _sources = sources;
-        var settings = GetSettings(options, hasDirectory: sources.Folder.Length > 0);
-        All = [.. DialectMount.CreateAll(settings).Select(mount => Mount(mount, rules))];
+        All = [.. DialectMount.CreateAll(GetSettings(options)).Select(mount => Mount(mount, rules))];
     }
 
     /// <summary>The dialects in the order in which requests are matched.</summary>
-    public IReadOnlyList<MountedDialect> All { get; }
+    public IReadOnlyList<OwnerDialect> All { get; }
 
     /// <summary>Returns the first error in the dialect settings, or null.</summary>
     public static string? Check(ImageServingOptions options) =>
-        DialectSettingsCheck.Check(GetSettings(options, hasDirectory: false)) is { } error
-            ? $"Dialects: {error}"
-            : null;
+        DialectSettingsCheck.Check(GetSettings(options)) is { } error ? $"Dialects: {error}" : null;
 
     // Returns the entries of Pictures:Dialects, and the one for Pictures:Dialect.
-    private static IReadOnlyList<DialectSettings> GetSettings(ImageServingOptions options, bool hasDirectory)
+    private static IReadOnlyList<DialectSettings> GetSettings(ImageServingOptions options)
     {
         var name = options.Dialect;
         if (name.Length == 0 || options.Dialects.Any(each => each.Name == name && IsAtRoot(each)))
             return options.Dialects;
-        // Like the servers that these dialects replace, a directory is served unsigned until a key is configured.
-        var isUnsigned = name != UrlDialects.Default.Name && hasDirectory && options.SigningPairs.Count == 0;
-        var entry = new DialectSettings { Name = name };
-        return [.. options.Dialects, isUnsigned ? entry with { AllowUnsigned = true, BaseUrl = DirectoryUrl } : entry];
+        return [.. options.Dialects, new() { Name = name }];
     }
 
     /// <summary>Returns an error if a dialect accepts unsigned URLs without the required lists, or null.</summary>
     /// <param name="isOpen">Whether the server runs with <c>--open</c>, which needs no list of sizes.</param>
     internal string? FindUnrestricted(bool isOpen)
     {
-        foreach (var (mount, _, sources) in All)
+        foreach (var (mount, rules, _) in All)
         {
             var name = mount.Dialect.Name;
-            if (mount.IsUnsigned && sources is null && _sources.Allowed.Count == 0)
+            var hasSources = rules.BaseUrl.Length > 0 || mount.Settings.Sources.Count > 0 || _sources.Allowed.Count > 0;
+            if (mount.IsUnsigned && !hasSources)
             {
                 return $"The dialect {name} accepts unsigned URLs, so it requires allowed sources. Use serve --images, "
                     + "or set BaseUrl or Sources in its entry in Pictures:Dialects.";
@@ -73,7 +70,7 @@ public sealed partial class ServerDialects
     /// <summary>Logs each dialect that rejects every URL if the imgproxy command has no signing pair.</summary>
     internal void WarnIfKeyless(ILogger log)
     {
-        foreach (var (mount, _, _) in All.Where(each => each.Dialect != UrlDialects.Default))
+        foreach (var (mount, _, _) in All.Where(each => each.Mount.Dialect != UrlDialects.Default))
         {
             if (mount is { IsUnsigned: false, Settings.Key: null or "" }) LogKeyless(log, mount.Dialect.Name);
         }
@@ -92,15 +89,16 @@ public sealed partial class ServerDialects
     private static bool IsAtRoot(DialectSettings settings) =>
         string.IsNullOrEmpty(settings.Host) && string.IsNullOrEmpty(settings.PathPrefix);
 
-    private MountedDialect Mount(DialectMount mount, ImageUrlRules server)
+    private OwnerDialect Mount(DialectMount mount, ImageUrlRules server)
     {
         var rules = mount.Apply(server with { PathPrefix = "" });
         // imgproxy prepends its base URL to absolute sources too, and its URLs name the directory as local:///.
         if (rules.BaseUrl.Length == 0 && _sources.Folder.Length > 0 && mount.Dialect != UrlDialects.Default)
             rules = rules with { BaseUrl = DirectoryUrl };
-        return new(mount, rules, MountBoundary.ForServer(mount, rules.BaseUrl))
+        var allowed = _sources.CreateAllowList();
+        return new(mount, rules, _ => true)
         {
-            ServerSources = _sources.CreateAllowList(),
+            ServerAllowsSource = source => OriginalPath.IsSource(source) || allowed.AllowsSource(source),
         };
     }
 }

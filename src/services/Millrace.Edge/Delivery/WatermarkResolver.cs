@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Cache;
@@ -16,9 +15,9 @@ namespace Millrace.Edge.Delivery;
 /// Loads the watermark image of a request. The watermark's hash is part of the cache key, so even a cache hit needs it.
 /// Concurrent requests for one watermark share a fetch. Thread-safe.
 /// </summary>
-internal sealed partial class WatermarkResolver(
+internal sealed class WatermarkResolver(
     ImageSources sources, OriginalResolver originals, ImageCache cache, IOptions<WatermarkOptions> options,
-    IOptions<ImageCacheOptions> caching, ImageLimits limits, TimeProvider time, ILogger<WatermarkResolver> logger)
+    IOptions<ImageCacheOptions> caching, ImageLimits limits, TimeProvider time)
 {
     /// <summary>The time for which a watermark is used without revalidating its source.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
@@ -29,8 +28,6 @@ internal sealed partial class WatermarkResolver(
     private readonly Lazy<CachedWatermark?> _configured = new(
         () => LoadConfigured(options.Value), LazyThreadSafetyMode.PublicationOnly);
 
-    private bool _hasLoggedMissing;
-
     /// <summary>Returns the request with its watermark images, and with their hashes in its transform.</summary>
     public async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
@@ -40,9 +37,9 @@ internal sealed partial class WatermarkResolver(
         List<CachedWatermark> images = [];
         foreach (var named in url.WatermarkSources ?? (IEnumerable<string?>)[null])
         {
-            if (GetSource(request.Owner, named) is not { } source)
+            if (GetSource(request, named) is not { } source)
             {
-                if (_configured.Value is not { } configured) return (RemoveWatermark(request), null);
+                if (_configured.Value is not { } configured) return WithoutWatermark(request);
                 images.Add(configured);
                 continue;
             }
@@ -55,18 +52,13 @@ internal sealed partial class WatermarkResolver(
         return (request with { Url = url with { Transform = transform }, Watermarks = images }, null);
     }
 
-    // As in imgproxy, the watermark option has no effect on a server without a watermark.
-    private ImageRequest RemoveWatermark(ImageRequest request)
+    private static (ImageRequest Request, Problem? Problem) WithoutWatermark(ImageRequest request)
     {
-        if (!Interlocked.Exchange(ref _hasLoggedMissing, true)) LogMissing(logger);
+        var isIgnored = request.Owner.Rules.IgnoredOptions.Contains("watermark");
+        if (!isIgnored) return (request, ImageUrlProblems.ForMissingWatermark());
         var transform = CanonicalTransform.Normalize(request.Url.Transform with { Watermark = null });
-        return request with { Url = request.Url with { Transform = transform, DependsOnSettings = true } };
+        return (request with { Url = request.Url with { Transform = transform, DependsOnSettings = true } }, null);
     }
-
-    [LoggerMessage(3119, LogLevel.Warning,
-        "An image URL asks for a watermark, but none is configured, so such images are served without one. Set "
-        + "Pictures:Watermark, or use the watermark_url option. This message is logged once.")]
-    private static partial void LogMissing(ILogger logger);
 
     private static CachedWatermark? LoadConfigured(WatermarkOptions options)
     {
@@ -76,10 +68,12 @@ internal sealed partial class WatermarkResolver(
     }
 
     // The operator chose the default watermark, so the server's source policy applies to it.
-    private SourceRequest? GetSource(OwnerPolicy owner, string? named) =>
-        named is not null ? owner.CreateSourceRequest(named)
-        : options.Value.Source.Length > 0 ? new(owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server)
-        : null;
+    private SourceRequest? GetSource(ImageRequest request, string? named)
+    {
+        if (named is not null) return request.Source with { Source = named, Original = null };
+        if (options.Value.Source.Length == 0) return null;
+        return new(request.Owner.Caller.Tenant, options.Value.Source, SourcePolicy.Server);
+    }
 
     private async Task<Result<CachedWatermark, Problem>> FindAsync(
         Caller owner, SourceRequest source, string cacheBuster, CancellationToken cancellationToken)
@@ -91,6 +85,7 @@ internal sealed partial class WatermarkResolver(
         var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster)
         {
             Version = original?.Stored.Version,
+            IsTrusted = source.IsTrusted,
         };
         if (cache.Watermarks.Find(key) is { } cached && time.GetElapsedTime(cached.CheckedAt) < Lifetime)
             return cached;

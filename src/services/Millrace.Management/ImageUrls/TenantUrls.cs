@@ -26,7 +26,7 @@ public sealed record EdgeUrlSettings(ImageUrlRules Rules, int SignatureSize)
 internal sealed class TenantUrls(
     TenantView tenant, TenantExtras extras, EdgeUrlSettings edge, string? publicUrl, bool isSite)
 {
-    private readonly UrlOwner _owner = CreateOwner(extras, edge);
+    private readonly UrlOwner _owner = CreateOwner(extras, edge, isSite);
     private readonly UrlOwner? _site = isSite && edge.Server is { } server ? CreateSite(extras, server) : null;
 
     /// <summary>
@@ -109,36 +109,23 @@ internal sealed class TenantUrls(
 
     private bool IsOnOwnHost(UrlLocation location) => extras.Hosts.Contains(location.Host);
 
-    private static UrlOwner CreateOwner(TenantExtras extras, EdgeUrlSettings edge)
+    private static UrlOwner CreateOwner(TenantExtras extras, EdgeUrlSettings edge, bool isSite)
     {
-        var rules = edge.Rules.GetInheritedRules() with { Presets = extras.Presets };
-        // The newest pair is stored last, and the first pair of a policy signs.
-        var signing = new SigningPolicy([.. extras.SigningPairs.Reverse()], edge.SignatureSize)
-        {
-            AllowsUnsigned = extras.Pictures?.AllowsUnsigned ?? false,
-        };
-        var dialects = DialectMount.CreateAll(extras.Dialects ?? []).Select(mount => new OwnerDialect(
-            mount, mount.Apply(rules), source => AllowsSource(extras, source) && IsInside(mount, signing, source)));
-        return new(edge.Rules.PathPrefix, signing, [.. dialects]) { Model = UrlModel.Tenant };
+        var owner = UrlOwner.ForTenant(ToAccount(extras), edge.Rules, edge.SignatureSize, isSite ? edge.Server : null);
+        var dialects = owner.Dialects.Select(
+            dialect => dialect with { AllowsSource = source => AllowsSource(extras, source) });
+        return owner with { Dialects = [.. dialects] };
     }
 
     private static UrlOwner CreateSite(TenantExtras extras, UrlOwner server)
     {
-        var signing = server.Signing with
-        {
-            Pairs = [.. extras.SigningPairs.Reverse(), .. server.Signing.Pairs],
-            IsProtected = extras.Pictures?.AllowsUnsigned == true ? null : OriginalPath.IsSource,
-        };
-        var dialects = server.Dialects.Select(dialect => dialect with
-        {
-            Rules = dialect.Rules.AddPresets(extras.Presets),
-            AllowsSource = source => dialect.AllowsSource(source) && dialect.ServerAllowsSource(source),
-        });
-        return server with { Signing = signing, Dialects = [.. dialects], Model = UrlModel.Site };
+        var site = server.WithSite(ToAccount(extras));
+        var dialects = site.Dialects.Select(dialect => dialect with { AllowsSource = dialect.ServerAllowsSource });
+        return site with { Dialects = [.. dialects] };
     }
 
-    private static bool IsInside(DialectMount mount, SigningPolicy signing, string source) =>
-        MountBoundary.ForTenant(mount)?.AllowsSource(source) ?? !MountBoundary.LeavesBaseUrl(mount, signing, source);
+    private static AccountUrls ToAccount(TenantExtras extras) =>
+        new(extras.SigningPairs, extras.Presets, extras.Dialects ?? [], extras.Pictures is { AllowsUnsigned: true });
 
     private static bool AllowsSource(TenantExtras extras, string source) =>
         OriginalPath.FromSource(source) is not null

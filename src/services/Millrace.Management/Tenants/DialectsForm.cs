@@ -27,7 +27,7 @@ internal sealed record DialectForm
     public string? BaseUrl { get; init; }
 
     [Description("Allowed source URL prefixes (at most 20), such as https://www.example.com/public/. The base URL is "
-        + "allowed too, unless an entry names a part of it. If omitted, all paths on the allowed hosts can be used.")]
+        + "allowed too, unless an entry names a part of it. If omitted, unsigned URLs stay under the base URL.")]
     public IReadOnlyList<string>? Sources { get; init; }
 
     [Description("Allowed sizes (at most 200): 640, x480, 640x480 or original, where * matches any value. Required if "
@@ -45,6 +45,10 @@ internal sealed record DialectForm
 
     [Description("Allowed options, under the dialect's own names, such as width or fit=cover. Default: all options.")]
     public IReadOnlyList<string>? Options { get; init; }
+
+    [Description("Options to ignore if they cannot be applied, such as txt. Default: none, so a URL is rejected if "
+        + "such an option would add, hide or move content.")]
+    public IReadOnlyList<string>? IgnoreOptions { get; init; }
 
     [Description("Whether to reject sources that have a query or a redundant spelling. Default: false.")]
     public bool? PlainSources { get; init; }
@@ -82,6 +86,7 @@ internal sealed record DialectForm
         MaxHeight = settings.MaxHeight > 0 ? settings.MaxHeight : null,
         Qualities = settings.Qualities,
         Options = settings.Options,
+        IgnoreOptions = settings.IgnoreOptions,
         PlainSources = settings.PlainSources,
         AutoFormats = settings.AutoFormats,
         TtlSeconds = (int?)settings.Ttl?.TotalSeconds,
@@ -104,6 +109,7 @@ internal sealed record DialectForm
         MaxHeight = MaxHeight.GetValueOrDefault(),
         Qualities = Qualities ?? [],
         Options = Options ?? [],
+        IgnoreOptions = IgnoreOptions ?? [],
         PlainSources = PlainSources == true,
         AutoFormats = AutoFormats ?? [],
         Ttl = TtlSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,

@@ -34,7 +34,7 @@ internal static class TenantDialectCheck
         extras is { Sources.Count: 0, Originals: null or [] }
         && GetUnsigned(extras).FirstOrDefault(each => !OriginalPath.IsSource(each.Settings.BaseUrl)) is { } mount
             ? $"The dialect {mount.Dialect.Name} accepts unsigned URLs, so it requires allowed sources. Set the "
-                + "tenant's sources first, or set the dialect's base URL to original:///."
+                + "tenant's sources first, or set the dialect's base URL to a directory such as original:///public/."
             : null;
 
     private static bool ExceedsLimits(IReadOnlyList<string> sources) =>

@@ -7,7 +7,8 @@ namespace Millrace.WebConsole.Account;
 public sealed partial class UrlSettingsView
 {
     private const string Risk =
-        "Anyone can request any of your originals and sources in any size, and the conversions are billed to you.";
+        "Anyone can request your sources in any size, and the conversions are billed to you. This includes all of your "
+        + "originals, unless a dialect publishes a directory of them.";
 
     private Remote<PicturesForm> _settings = null!;
 

@@ -68,14 +68,14 @@ public sealed class MountBoundaryTests
 
     [Fact]
     [Trait("Suite", "engines")]
-    public async Task AbsoluteUrl_OnAnAllowedHost_IsServedOnlyIfTheTenantsMountListsNoSources()
+    public async Task AbsoluteUrl_OnAnAllowedHost_CannotLeaveTheBaseUrlOfATenantsMount()
     {
         await using var origin = await FileServer.StartAsync("nginx", "private/secret.png");
         var host = $"http://127.0.0.1:{origin.Port}/";
         await using var server = await StartAsync(host + "public/", origin.Port);
         var url = Places[^1](host, "private/secret.png");
 
-        Assert.Equal(200, await GetStatusAsync(server, Unlisted + url));
+        Assert.Equal(400, await GetStatusAsync(server, Unlisted + url));
         Assert.Equal(400, await GetStatusAsync(server, Listed + url));
     }
 

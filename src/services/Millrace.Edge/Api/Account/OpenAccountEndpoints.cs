@@ -29,9 +29,8 @@ internal sealed class OpenAccountEndpoints(
     public const string SignPath = "/v1/account/urls:sign";
     public const string ExplainPath = "/v1/account/urls:explain";
 
-    private readonly UrlOwner _owner = new(
-        rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true),
-        [.. dialects.All.Select(dialect => dialect.ToOwnerDialect())]);
+    private readonly UrlOwner _owner =
+        new(rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true), dialects.All);
 
     /// <summary>Maps the endpoints if API keys are disabled.</summary>
     public static void Map(IEndpointRouteBuilder routes, IServiceProvider services)

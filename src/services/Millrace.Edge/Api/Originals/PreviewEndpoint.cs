@@ -10,7 +10,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 using Millrace.Originals;
 using Millrace.Urls;
-using Millrace.Urls.Signing;
+using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Api.Originals;
 
@@ -42,8 +42,8 @@ internal sealed class PreviewEndpoint(
             : await FindAsync(library, caller.Tenant, query["path"].ToString(), context.RequestAborted);
         if (original is null) return problem;
         var owner = new OwnerPolicy(
-            caller, new SigningPolicy([], UrlSignature.BytesMax), ImageUrlRules.Default,
-            SourcePolicy.ForTenant([], null), PlanErrors.GetEffectiveLimits(limits, caller.Limits), Fallback: null);
+            caller, MountPolicy.Closed, SourcePolicy.ForTenant([], null),
+            PlanErrors.GetEffectiveLimits(limits, caller.Limits), Fallback: null);
         var url = new ImageUrl
         {
             Source = original.Source,

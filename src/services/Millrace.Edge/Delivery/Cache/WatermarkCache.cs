@@ -36,6 +36,9 @@ internal readonly record struct WatermarkKey(string Tenant, bool IsServer, strin
 {
     /// <summary>The version of a stored original, or null for any other source.</summary>
     public Guid? Version { get; init; }
+
+    /// <summary>Whether the image may have come from a private address that other requests cannot reach.</summary>
+    public bool IsTrusted { get; init; }
 }
 
 /// <summary>An encoded watermark image.</summary>

@@ -11,6 +11,9 @@ internal sealed record HttpFetch(string Tenant, string Url, Func<Uri, bool> Allo
 
     /// <summary>Whether the fetch is for one of the server's own image URLs, not a tenant's URL or job.</summary>
     public bool IsForServer { get; init; }
+
+    /// <inheritdoc cref="SourceRequest.IsTrusted"/>
+    public bool IsTrusted { get; init; }
 }
 
 /// <summary>The outcome of an <see cref="HttpFetch"/>.</summary>

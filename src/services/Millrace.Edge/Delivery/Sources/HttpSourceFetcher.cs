@@ -8,7 +8,8 @@ using Millrace.Outbound;
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>Fetches HTTP sources for both image URLs and jobs. Thread-safe.</summary>
-internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOptions> options, TimeProvider time)
+internal sealed class HttpSourceFetcher(
+    GuardedClient client, IOptions<SourceOptions> options, TimeProvider time, PrivateHosts? privateHosts = null)
 {
     /// <summary>The allowance for compression framing, in addition to 1/16 of the size limit.</summary>
     private const int EncodingOverheadBytes = 1024;
@@ -27,7 +28,7 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
     public async Task<HttpFetchOutcome> FetchAsync(HttpFetch fetch, CancellationToken cancellationToken)
     {
         using var sent = await client.SendAsync(CreateCall(fetch), cancellationToken);
-        if (sent.Response is not { } response) return FromFault(sent.Fault!, sent.IsRedirected);
+        if (sent.Response is not { } response) return FromFault(AddRemedies(sent.Fault!), sent.IsRedirected);
         var version = SourceVersionReader.Read(response, time.GetUtcNow());
         if (response.Status == HttpStatusCode.NotModified && fetch.Read.Known is { CanBeAskedFor: true } known)
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
@@ -67,6 +68,7 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
             RedirectsMax = options.Value.RedirectsMax,
             Rules = Rules,
             Allows = fetch.Allows,
+            AllowsPrivate = privateHosts is null ? null : url => fetch.IsTrusted || privateHosts.Contains(url),
             Partition = fetch.Tenant,
         };
     }
@@ -126,6 +128,10 @@ internal sealed class HttpSourceFetcher(GuardedClient client, IOptions<SourceOpt
         };
         return new(result, IsHostHealthy: status is not (502 or 503 or 504));
     }
+
+    private OutboundFault AddRemedies(OutboundFault fault) => fault.IsAddressForbidden && privateHosts is not null
+        ? fault with { Reason = $"{fault.Reason} {PrivateHosts.Remedies}" }
+        : fault;
 
     private static HttpFetchOutcome FromFault(OutboundFault fault, bool isRedirected) => fault.Kind switch
     {

@@ -12,9 +12,8 @@ public sealed record SourceOptions : IValidatableObject
     public const string Section = "Pictures:Sources";
 
     /// <summary>
-    /// Root directory for <c>local:///</c> sources. Can also be set with <c>--images</c>. Store only images in this
-    /// directory, because the <c>raw:1</c> option can return any file in it. Default: empty (local sources are
-    /// disabled).
+    /// Root directory for <c>local:///</c> sources. Can also be set with <c>--images</c>. Default: empty (local
+    /// sources are disabled).
     /// </summary>
     public string Folder { get; init; } = "";
 

@@ -8,4 +8,7 @@ internal sealed record SourceRequest(string Tenant, string Source, SourcePolicy 
 {
     /// <summary>The version to read if the source is a stored original that has been resolved.</summary>
     public ResolvedOriginal? Original { get; init; }
+
+    /// <summary>Whether every host counts as one of <see cref="PrivateHosts"/>, as it does for a signed URL.</summary>
+    public bool IsTrusted { get; init; }
 }

@@ -36,6 +36,7 @@ internal sealed class WebSources(HttpSourceFetcher fetcher, HostGate hosts, IOpt
         {
             Read = read,
             IsForServer = request.Policy.IsServer,
+            IsTrusted = request.IsTrusted,
         };
         try
         {
