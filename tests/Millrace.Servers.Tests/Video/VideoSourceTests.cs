@@ -135,8 +135,13 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
     }
 
     [Fact]
-    public async Task ImageUrl_WithRaw_ReturnsTheWholeFile() =>
-        Assert.Equal(Read("clip.mov"), await Client.GetByteArrayAsync("/unsafe/raw:1/plain/local:///clip.mov", Cancel));
+    public async Task ImageUrl_WithRaw_ReturnsTheWholeFile()
+    {
+        const string Raw = "/raw:1/plain/local:///clip.mov";
+        var url = "/" + Millrace.Urls.Signing.UrlSignature.Sign(Raw, new("test", "ab", "cd")) + Raw;
+
+        Assert.Equal(Read("clip.mov"), await Client.GetByteArrayAsync(url, Cancel));
+    }
 
     [Fact]
     public async Task InfoUrl_OfAVideo_DescribesTheWholeFileWithoutItsLocation()
