@@ -23,6 +23,9 @@ internal sealed class RawClient : IDisposable
     public ValueTask SendAsync(string text) =>
         _stream.WriteAsync(Encoding.Latin1.GetBytes(text), TestContext.Current.CancellationToken);
 
+    public ValueTask SendAsync(ReadOnlyMemory<byte> bytes) =>
+        _stream.WriteAsync(bytes, TestContext.Current.CancellationToken);
+
     public void EndSending() => _tcp.Client.Shutdown(SocketShutdown.Send);
 
     /// <summary>Closes the connection with a TCP reset.</summary>

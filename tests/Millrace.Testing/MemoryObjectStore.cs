@@ -21,6 +21,9 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     /// <summary>Number of gets so far.</summary>
     public int Gets => Volatile.Read(ref _gets);
 
+    /// <summary>The content of the object that was opened last.</summary>
+    public Stream? LastDownload { get; private set; }
+
     /// <summary>The failure to inject, or null for none.</summary>
     public StoreFailure? Failure { get; set; }
 
@@ -82,8 +85,8 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
             if (!_objects.TryGetValue(key.ToString(), out var found)) return Task.FromResult<StoredObject?>(null);
             var head = new ObjectHead(key, found.Bytes.Length, found.At);
             var (offset, length) = head.Clamp(range);
-            return Task.FromResult<StoredObject?>(
-                new(head, new MemoryStream(found.Bytes, (int)offset, (int)length, writable: false)));
+            LastDownload = new MemoryStream(found.Bytes, (int)offset, (int)length, writable: false);
+            return Task.FromResult<StoredObject?>(new(head, LastDownload));
         }
     }
 

@@ -61,7 +61,7 @@ public sealed class FleetCapacityTests
 
         var turns = Enumerable.Range(0, 400)
             .Select(_ => queue.EnterAsync(
-                Caller(), Lane.Interactive, 1, TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken))
+                Caller(), Lane.Interactive, TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken))
             .ToList();
 
         Assert.Equal(275, turns.Count(turn => turn.IsCompleted));

@@ -24,6 +24,7 @@ internal sealed class AdmissionGate
 
     private readonly TenantSlots _slots;
     private readonly WaitingLines _waiting = new();
+    private readonly FairLimiter _slowUploads = new(1);
     private readonly EdgeCapacity _capacity;
     private readonly ImageLimits _images;
     private readonly AdmissionMetrics _metrics;
@@ -32,7 +33,7 @@ internal sealed class AdmissionGate
     private readonly Lock _lock = new();
     private TimeSpan _resizeAt;
 
-    // Completed when the next request finishes, to wake the requests that are waiting for capacity.
+    // Completed when the next request finishes or turns out to be slow, to wake the requests that wait for capacity.
     private TaskCompletionSource? _finished;
 
     public AdmissionGate(EdgeCapacity capacity, ImageLimits images, AdmissionMetrics metrics, TimeProvider time)
@@ -99,10 +100,11 @@ internal sealed class AdmissionGate
 
     /// <summary>
     /// Admits a request whose final lane is known, and waits while the edge or the tenant has no capacity. After
-    /// cancellation, returns the error of the last attempt. The caller must limit the number of waiting requests.
+    /// cancellation, returns the error of the last attempt. The caller must limit the number of waiting requests, and
+    /// the memory of their sources.
     /// </summary>
     public async Task<(AdmissionPermit? Permit, Problem? Refusal)> EnterWhenFreeAsync(
-        Caller caller, Lane lane, long bytes, TimeSpan deadline, CancellationToken cancellationToken)
+        Caller caller, Lane lane, TimeSpan deadline, CancellationToken cancellationToken)
     {
         if (CheckLane(caller, lane, isKnown: true) is { } barred) return (null, barred);
         using var position = _waiting.Join(caller.Tenant, lane);
@@ -111,7 +113,7 @@ internal sealed class AdmissionGate
         {
             Task finished;
             lock (_lock) finished = (_finished ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            if (TryEnter(caller, lane, bytes, deadline, out var step) is { } permit) return (permit, null);
+            if (TryEnter(caller, lane, bytes: 0, deadline, out var step) is { } permit) return (permit, null);
             await finished.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (cancellationToken.IsCancellationRequested)
                 return (null, CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane));
@@ -129,6 +131,25 @@ internal sealed class AdmissionGate
         return step.Verdict == AdmissionVerdict.Admitted
             ? null
             : CreateRejection(step.Verdict, step.RetryAfter, null, default);
+    }
+
+    internal void Shrink(AdmissionSlot place, long bytes)
+    {
+        lock (_lock) _slots.Shrink(place, bytes);
+    }
+
+    /// <summary>
+    /// Counts an admitted request as a slow upload until the permit is disposed. Slow uploads can last for minutes, so
+    /// those of one tenant may hold only three quarters of the slots.
+    /// </summary>
+    internal Result<FairPermit, Problem> EnterSlowUpload(string tenant)
+    {
+        // The limiter gives one tenant half of its capacity.
+        _slowUploads.Resize(Limits.RequestsMax * 3L / 2);
+        if (_slowUploads.TryEnter(tenant, 1) is not { } permit)
+            return CreateRejection(AdmissionVerdict.RequestsFull, RetryAfter(), null, default);
+        lock (_lock) WakeWaiters();
+        return permit;
     }
 
     internal Problem? SwitchLane(AdmissionSlot place, Lane lane, in Caller caller)
@@ -156,10 +177,15 @@ internal sealed class AdmissionGate
     {
         lock (_lock)
         {
-            _finished?.SetResult();
-            _finished = null;
+            WakeWaiters();
             return _slots.Finish(place, Now(), converted);
         }
+    }
+
+    private void WakeWaiters()
+    {
+        _finished?.SetResult();
+        _finished = null;
     }
 
     private Problem? CheckLane(in Caller caller, Lane lane, bool isKnown)
@@ -179,7 +205,9 @@ internal sealed class AdmissionGate
         lock (_lock)
         {
             ResizeIfDue();
-            step = _slots.Arrive(request, Now());
+            // The expected wait counts all admitted requests, but no conversion has to wait for a slow upload.
+            var overestimate = _slots.State.MeanConversion * _slowUploads.Taken / _slots.Limits.Lanes;
+            step = _slots.Arrive(request with { Deadline = deadline + overestimate }, Now());
         }
         NotifyShed(step);
         if (step.Place is null) return null;

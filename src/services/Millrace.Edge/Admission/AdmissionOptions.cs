@@ -8,8 +8,8 @@ public sealed record AdmissionOptions
     public const string Section = "Edge:Admission";
 
     /// <summary>
-    /// Maximum number of concurrent requests, counted from admission until the end of the response. Range: 1 to
-    /// 100,000. Default: one request per kernel of the connected workers, plus this edge's share of one second of
+    /// Maximum number of concurrent requests, counted from admission until the image is converted or stored. Range: 1
+    /// to 100,000. Default: one request per kernel of the connected workers, plus this edge's share of one second of
     /// waiting work. The default is at least 256 with 1 GiB of memory or more, and is limited by memory and by
     /// <c>Edge:Serving:ConnectionsMax</c>.
     /// </summary>
@@ -17,7 +17,7 @@ public sealed record AdmissionOptions
     public int? RequestsMax { get; init; }
 
     /// <summary>
-    /// Maximum total size, in bytes, of the request bodies that are buffered or reserved. A larger body is never
+    /// Maximum total size, in bytes, of the buffers for request bodies. A larger body is never
     /// admitted, so set this above the image size limit. Range: 1 MiB to 1 TiB. Default: 2 MiB per allowed request,
     /// which is 512 MiB or more. The default is limited to a quarter of the memory, and to 33 MiB in a container
     /// with 256 MiB.

@@ -9,7 +9,7 @@ namespace Millrace.Edge.Admission;
 
 /// <summary>
 /// An admitted request's permit. Disposing the permit releases its slot and reserved bytes. Not thread-safe, except for
-/// <see cref="CancelAsShed"/>.
+/// <see cref="CancelAsShed"/> and <see cref="EnterSlowUpload"/>.
 /// </summary>
 internal sealed class AdmissionPermit(AdmissionGate gate, TenantLimits? plan, ImageLimits limits)
     : IByteGrant, IDisposable
@@ -37,6 +37,15 @@ internal sealed class AdmissionPermit(AdmissionGate gate, TenantLimits? plan, Im
 
     public Problem? Reserve(long bytesTotal) =>
         bytesTotal <= _place!.Bytes ? null : gate.Grow(_place, bytesTotal - _place.Bytes);
+
+    /// <summary>Releases the reserved bytes above the given total.</summary>
+    public void Shrink(long bytesTotal)
+    {
+        if (bytesTotal < _place!.Bytes) gate.Shrink(_place, _place.Bytes - bytesTotal);
+    }
+
+    /// <inheritdoc cref="AdmissionGate.EnterSlowUpload"/>
+    public Result<FairPermit, Problem> EnterSlowUpload() => gate.EnterSlowUpload(_caller.Tenant);
 
     /// <summary>
     /// Moves the request to its final lane after the image has been probed. Returns an error if the move is rejected.

@@ -13,8 +13,7 @@ internal sealed class AdmissionQueue(AdmissionGate gate, TimeProvider time)
     private readonly FairLimiter _slots = new(1);
 
     /// <summary>Waits for admission for at most the given time. The caller must dispose the result.</summary>
-    public async Task<AdmissionTurn> EnterAsync(
-        Caller caller, Lane lane, long bytes, TimeSpan limit, CancellationToken abandoned)
+    public async Task<AdmissionTurn> EnterAsync(Caller caller, Lane lane, TimeSpan limit, CancellationToken abandoned)
     {
         // Half of the edge's slots stay available for uploads.
         _slots.Resize(Math.Max(1, gate.Limits.RequestsMax / 2));
@@ -24,7 +23,7 @@ internal sealed class AdmissionQueue(AdmissionGate gate, TimeProvider time)
         try
         {
             slot = await _slots.EnterAsync(caller.Tenant, 1, linked.Token);
-            var (permit, problem) = await gate.EnterWhenFreeAsync(caller, lane, bytes, limit, linked.Token);
+            var (permit, problem) = await gate.EnterWhenFreeAsync(caller, lane, limit, linked.Token);
             if (permit is null) abandoned.ThrowIfCancellationRequested();
             var turn = new AdmissionTurn(permit, problem, slot);
             slot = null;

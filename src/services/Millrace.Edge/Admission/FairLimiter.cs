@@ -13,6 +13,15 @@ internal sealed class FairLimiter(long capacity)
     private long _capacity = capacity;
     private long _free = capacity;
 
+    /// <summary>The capacity that all owners hold.</summary>
+    public long Taken
+    {
+        get
+        {
+            lock (_lock) return _capacity - _free;
+        }
+    }
+
     private long AmountMax => Math.Max(1, Volatile.Read(ref _capacity) / 2);
 
     /// <summary>

@@ -11,26 +11,66 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>Reads the request body and converts read failures to error responses.</summary>
-internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptions<ConvertOptions> options)
+internal sealed class BodyReader(
+    ImageLimits limits, EdgeMetrics metrics, IOptions<ConvertOptions> options, TimeProvider time)
 {
-    /// <summary>Reads the complete request body into memory.</summary>
+    private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(2);
+
+    /// <summary>Reads the complete request body into memory, within a <see cref="BodyDeadline"/>.</summary>
     /// <param name="admitted">The request's admission grant, which limits the buffered bytes.</param>
-    /// <param name="cancellationToken">
-    /// Canceled when the body timeout expires, the request is shed, or the client disconnects.
-    /// </param>
     /// <param name="bytesMax">A limit on the size of the image, in addition to that of the admission grant.</param>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public async Task<Result<Upload, Problem>> ReadAsync(
-        HttpContext context, MediaKind media, AdmissionPermit admitted, CancellationToken cancellationToken,
-        long bytesMax = long.MaxValue)
+        HttpContext context, MediaKind media, AdmissionPermit admitted, long bytesMax = long.MaxValue)
     {
         using var span = EdgeActivities.StartRead();
+        // Admission has checked that the declared length fits. The client may never send that much.
+        admitted.Shrink(HashedBuffer.InitialBytes);
+        using var rejection = CancellationTokenSource.CreateLinkedTokenSource(admitted.Shed);
+        using var slow = new CancellationTokenSource(SlowAfter, time);
+        var upload = ReceiveAsync(context, media, admitted, bytesMax, rejection.Token);
+        await ((Task)upload).WaitAsync(slow.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (upload.IsCompleted) return await upload;
+
+        var entering = admitted.EnterSlowUpload();
+        using var slowUpload = entering.Value;
+        if (entering.IsSuccess) return await upload;
+        await rejection.CancelAsync();
+        var result = await upload;
+        return result.IsSuccess ? result : entering.Error;
+    }
+
+    /// <summary>Starts the deadline for the body of a request.</summary>
+    /// <param name="cancellationToken">Ends the deadline early.</param>
+    public BodyDeadline StartDeadline(HttpContext context, CancellationToken cancellationToken) =>
+        new(context, options.Value.BodyTimeout, time, cancellationToken);
+
+    /// <summary>Creates the error for a body that has missed its deadline.</summary>
+    public Problem CreateTimeoutProblem()
+    {
+        var found = $"The request body stalled for {options.Value.BodyTimeout.TotalSeconds:0.###} s, or arrived at "
+            + $"less than {BodyDeadline.BytesPerSecondMin / 1000} KB per second.";
+        return Problem.Create(ProblemKinds.BodyTooSlow, found) with { ClosesConnection = true };
+    }
+
+    /// <summary>Creates the error for a truncated or malformed request body. Aborts a reset connection.</summary>
+    public Problem ToProblem(HttpContext context, IOException e)
+    {
+        context.AbortIfReset(e);
+        return Describe(context, e);
+    }
+
+    private async Task<Result<Upload, Problem>> ReceiveAsync(
+        HttpContext context, MediaKind media, AdmissionPermit admitted, long bytesMax,
+        CancellationToken cancellationToken)
+    {
+        using var deadline = StartDeadline(context, cancellationToken);
         try
         {
             using var form = new UploadReader(Math.Min(bytesMax, admitted.Limits.BytesMax), admitted);
             var problem = media == MediaKind.Multipart
-                ? await form.ReadPartsAsync(context.Request, cancellationToken)
-                : await form.ReadRawAsync(context.Request, cancellationToken);
+                ? await form.ReadPartsAsync(context.Request, deadline.Token)
+                : await form.ReadRawAsync(context.Request, deadline.Token);
             var reading = problem is null ? form.Take() : problem;
             if (reading.Value is { } upload) metrics.Read(upload.Source.Length + upload.Watermark.Length);
             return reading;
@@ -44,20 +84,6 @@ internal sealed class BodyReader(ImageLimits limits, EdgeMetrics metrics, IOptio
         {
             return admitted.GetEffectiveError(CreateTimeoutProblem());
         }
-    }
-
-    /// <summary>Creates the error for a body that was not received before the timeout.</summary>
-    public Problem CreateTimeoutProblem()
-    {
-        var found = $"The request body was not received within {options.Value.BodyTimeout.TotalSeconds:0.###} s.";
-        return Problem.Create(ProblemKinds.BodyTooSlow, found) with { ClosesConnection = true };
-    }
-
-    /// <summary>Creates the error for a truncated or malformed request body. Aborts a reset connection.</summary>
-    public Problem ToProblem(HttpContext context, IOException e)
-    {
-        context.AbortIfReset(e);
-        return Describe(context, e);
     }
 
     private Problem Describe(HttpContext context, IOException e) => (e as BadHttpRequestException)?.StatusCode switch

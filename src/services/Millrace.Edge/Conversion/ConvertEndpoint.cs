@@ -55,18 +55,20 @@ internal sealed class ConvertEndpoint(
         if (permit is null) return problem;
         var admitted = usage.Elapsed;
 
+        var reading = await ReadSourceAsync(context, usage.Call, permit, named);
+        using var upload = reading.Value;
+        if (upload is null) return reading.Error;
+        var response = new ConvertResponse(
+            context, usage, admitted, usage.Elapsed - admitted, usage.Call.Transform.Format.IsAuto);
+        return await ConvertAsync(response, upload, permit);
+    }
+
+    private async Task<Result<Upload, Problem>> ReadSourceAsync(
+        HttpContext context, ConversionContext call, AdmissionPermit permit, NamedSource? named)
+    {
+        if (named is null) return await body.ReadAsync(context, MediaKinds.From(context.Request), permit);
         using var deadline = new RequestDeadline(_options.BodyTimeout, time, context.RequestAborted, permit.Shed);
-        var reading = named is null
-            ? await body.ReadAsync(context, MediaKinds.From(request), permit, deadline.Token)
-            : await named.ReadAsync(usage.Call, permit, deadline);
-        if (reading.Value is not { } upload) return reading.Error;
-        using (upload)
-        {
-            deadline.Restart(_options.RequestTimeout);
-            var response = new ConvertResponse(
-                context, usage, admitted, usage.Elapsed - admitted, usage.Call.Transform.Format.IsAuto);
-            return await ConvertAsync(response, upload, permit, deadline.Token);
-        }
+        return await named.ReadAsync(call, permit, deadline);
     }
 
     private (ConversionContext Call, Problem? Problem) ReadHead(
@@ -76,8 +78,7 @@ internal sealed class ConvertEndpoint(
         return isInfo ? head.ReadInfo(request, call, query) : head.Read(request, call, query);
     }
 
-    private async Task<Problem?> ConvertAsync(
-        ConvertResponse response, Upload upload, AdmissionPermit permit, CancellationToken cancellationToken)
+    private async Task<Problem?> ConvertAsync(ConvertResponse response, Upload upload, AdmissionPermit permit)
     {
         var (context, usage) = (response.Context, response.Usage);
         var (call, problem) = SourceResolution.Resolve(usage.Call, upload, context.Request.Headers.Accept.ToString());
@@ -93,10 +94,20 @@ internal sealed class ConvertEndpoint(
             return responder.SendNotModified(response with { Tag = cached });
 
         var hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
-        var result = await conversion.RunAsync(call, upload, permit, context.RequestAborted, cancellationToken);
+        var result = await RunConversionAsync(context, call, upload, permit);
         usage.Timing = result.Timing;
         using var image = result.Image;
+        // The client decides how long the response takes, so other requests must not wait for it.
+        upload.Dispose();
+        permit.Dispose();
         return image is null ? result.Problem : await responder.SendAsync(response with { Tag = tag }, image, hashes);
+    }
+
+    private async Task<ConversionStageResult> RunConversionAsync(
+        HttpContext context, ConversionContext call, Upload upload, AdmissionPermit permit)
+    {
+        using var deadline = new RequestDeadline(_options.RequestTimeout, time, context.RequestAborted, permit.Shed);
+        return await conversion.RunAsync(call, upload, permit, context.RequestAborted, deadline.Token);
     }
 }
 

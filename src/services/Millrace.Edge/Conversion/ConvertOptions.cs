@@ -8,7 +8,10 @@ public sealed record ConvertOptions
 {
     public const string Section = "Edge:Convert";
 
-    /// <summary>Maximum time to receive the complete request body. Range: 100 ms to 10 min. Default: 30 s.</summary>
+    /// <summary>
+    /// Maximum time for which a request body can stall, or fall behind a rate of 16 KB per second. A body that keeps
+    /// that rate has no time limit. Range: 100 ms to 10 min. Default: 30 s.
+    /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan BodyTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

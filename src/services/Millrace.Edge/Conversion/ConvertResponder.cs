@@ -8,7 +8,7 @@ using Millrace.Imaging.Formats;
 namespace Millrace.Edge.Conversion;
 
 /// <summary>Meters the result of an upload and sends it. Usage is recorded before the first byte.</summary>
-internal sealed class ConvertResponder(RequestMetering metering, EdgeMetrics metrics)
+internal sealed class ConvertResponder(RequestMetering metering, EdgeMetrics metrics, IResponseBodyWriter writer)
 {
     /// <summary>Sends 304, or returns the error to send instead.</summary>
     public Problem? SendNotModified(ConvertResponse response)
@@ -22,6 +22,7 @@ internal sealed class ConvertResponder(RequestMetering metering, EdgeMetrics met
     }
 
     /// <summary>Sends the image or its metadata, or returns the error to send instead.</summary>
+    /// <param name="image">The result. It is disposed early if the client reads slowly.</param>
     /// <param name="hashes">The checksums of the source that an info request has asked for.</param>
     public async Task<Problem?> SendAsync(
         ConvertResponse response, ConvertedImage image, IReadOnlyDictionary<string, string> hashes)
@@ -39,7 +40,7 @@ internal sealed class ConvertResponder(RequestMetering metering, EdgeMetrics met
         if (image.Warnings.ToText() is { } warnings) http.Headers[ConvertEndpoint.WarningHeader] = warnings;
         if (call.Info is null) response = response with { Tag = ResultETag.WithContent(response.Tag, bytes.Span) };
         SetHeaders(response);
-        await http.Body.WriteAsync(bytes, response.Context.RequestAborted);
+        await writer.WriteAsync(response.Context, call.Tenant, bytes, image);
         metrics.Converted(image.Source.Format, image.Format, timing.Queued, timing.Converted, bytes.Length);
         return null;
     }

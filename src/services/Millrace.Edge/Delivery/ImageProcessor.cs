@@ -50,8 +50,8 @@ internal sealed class ImageProcessor(
         }
 
         using var turn = await admission.EnterAsync(
-            request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), upload.Source.Length,
-            options.Value.RequestTimeout, abandoned);
+            request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), options.Value.RequestTimeout,
+            abandoned);
         if (turn.Permit is not { } permit) return new(null, turn.Problem);
         using var deadline = new RequestDeadline(options.Value.RequestTimeout, time, abandoned, permit.Shed);
         return await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);

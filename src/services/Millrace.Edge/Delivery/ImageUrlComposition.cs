@@ -51,6 +51,7 @@ internal static class ImageUrlComposition
         services.AddSingleton<ImageProcessor>();
         services.AddSingleton<ResultFactory>();
         services.AddSingleton<ResponseBodyWriter>();
+        services.AddSingleton<IResponseBodyWriter>(provider => provider.GetRequiredService<ResponseBodyWriter>());
         services.AddSingleton<PrivateSourceWarning>();
         services.AddSingleton<ImageResponder>();
         services.AddSingleton<ImageUrlSecret>();

@@ -1,17 +1,22 @@
+using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Buffers;
+using Millrace.Core.Objects;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 
 namespace Millrace.Edge.Delivery;
 
 /// <summary>
-/// Sends response bodies. A body holds memory that other requests may be waiting for, so if a client is slow, the rest
-/// of the body moves to a separate buffer or a temporary file, and the original is released. Thread-safe.
+/// Sends response bodies. A body holds memory or a connection that other requests may be waiting for. If a client is
+/// slow, the rest of the body therefore moves to a separate buffer or a temporary file, and the original is released.
+/// Thread-safe.
 /// </summary>
 internal sealed partial class ResponseBodyWriter(
-    IOptions<ImageCacheOptions> cache, TimeProvider time, ILogger<ResponseBodyWriter> log)
+    IOptions<ImageCacheOptions> cache, TimeProvider time, ILogger<ResponseBodyWriter> log) : IResponseBodyWriter
 {
     // The server copies each write to the connection's buffer, so this is also the memory used per connection.
     private const int ChunkBytes = 128 * 1024;
@@ -19,14 +24,17 @@ internal sealed partial class ResponseBodyWriter(
 
     private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(500);
 
-    private readonly FairLimiter _memory = new(64L << 20);
+    // A connection to the object store is less scarce than memory, and most downloads should not be written to disk.
+    private static readonly TimeSpan StoredSlowAfter = TimeSpan.FromSeconds(5);
+
+    // A write can wait until the client has read more than a megabyte of the socket's buffer, so this is generous.
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(5);
+
+    private readonly FairLimiter _memory = new(ProcessMemory.Limit(64L << 20, divisor: 16));
     private readonly FairLimiter _disk = new(4L << 30);
     private readonly FailureBackoff _failures = new(failuresMax: 1, time);
     private readonly string _directory = cache.Value.IsOn ? cache.Value.Folder : Path.GetTempPath();
 
-    /// <param name="owner">
-    /// Keeps <paramref name="bytes"/> valid. It is disposed before any long wait for the client.
-    /// </param>
     public async ValueTask WriteAsync(HttpContext context, string tenant, ReadOnlyMemory<byte> bytes, IDisposable owner)
     {
         var start = time.GetTimestamp();
@@ -43,7 +51,7 @@ internal sealed partial class ResponseBodyWriter(
                 return;
             }
             var flush = write.AsTask();
-            if (!await CompletesInTimeAsync(flush, start))
+            if (!await CompletesWithinAsync(flush, SlowAfter - time.GetElapsedTime(start)))
             {
                 await SendToSlowClientAsync(context, tenant, flush, bytes, owner);
                 return;
@@ -51,9 +59,35 @@ internal sealed partial class ResponseBodyWriter(
         }
     }
 
-    private async Task<bool> CompletesInTimeAsync(Task flush, long start)
+    public async Task CopyAsync(HttpContext context, string tenant, StoredObject stored)
     {
-        var remaining = SlowAfter - time.GetElapsedTime(start);
+        var start = time.GetTimestamp();
+        var buffer = ArrayPool<byte>.Shared.Rent(ChunkBytes);
+        try
+        {
+            var rest = context.Response.ContentLength!.Value;
+            while (await stored.Content.ReadAsync(buffer, context.RequestAborted) is > 0 and var read)
+            {
+                rest -= read;
+                var flush = context.Response.Body.WriteAsync(buffer, 0, read, context.RequestAborted);
+                if (await CompletesWithinAsync(flush, StoredSlowAfter - time.GetElapsedTime(start))) continue;
+                await SendToSlowClientAsync(context, tenant, flush, stored, rest);
+                return;
+            }
+        }
+        catch (ObjectStoreException) when (context.Response.HasStarted)
+        {
+            // The response has started, so aborting the connection is the only way to signal that it is incomplete.
+            context.Abort();
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    private async Task<bool> CompletesWithinAsync(Task flush, TimeSpan remaining)
+    {
         if (remaining <= TimeSpan.Zero) return false;
         try
         {
@@ -69,39 +103,80 @@ internal sealed partial class ResponseBodyWriter(
     private async Task SendToSlowClientAsync(
         HttpContext context, string tenant, Task flush, ReadOnlyMemory<byte> rest, IDisposable owner)
     {
+        using var stall = new CancellationTokenSource(StallTimeout, time);
         using var inMemory = rest.Length <= BufferedBodyBytesMax ? _memory.TryEnter(tenant, rest.Length) : null;
         using var onDisk = inMemory is null ? _disk.TryEnter(tenant, rest.Length) : null;
-        await using var copy = inMemory is not null ? new MemoryStream(rest.ToArray())
-            : onDisk is not null ? await TrySpoolAsync(rest)
-            : null;
+        await using var file = onDisk is null ? null : TryCreateSpool(rest.Length);
+        Stream? copy = inMemory is null ? null : new MemoryStream(rest.ToArray());
+        if (file is not null) copy = await TryFillAsync(file, () => file.WriteAsync(rest).AsTask());
         owner.Dispose();
-        if (copy is null)
+        await SendRestAsync(context, tenant, flush, copy, stall);
+    }
+
+    // Without space for a copy, the download continues from the store.
+    private async Task SendToSlowClientAsync(
+        HttpContext context, string tenant, Task flush, StoredObject stored, long restBytes)
+    {
+        using var stall = new CancellationTokenSource(StallTimeout, time);
+        using var onDisk = _disk.TryEnter(tenant, restBytes);
+        await using var file = onDisk is null ? null : TryCreateSpool(restBytes);
+        var rest = stored.Content;
+        if (file is not null)
+        {
+            rest = await TryFillAsync(file, () => stored.Content.CopyToAsync(file, context.RequestAborted));
+            await stored.DisposeAsync();
+        }
+        await SendRestAsync(context, tenant, flush, rest, stall);
+    }
+
+    /// <param name="rest">The data that follows the pending write, or null if it is lost.</param>
+    private async Task SendRestAsync(
+        HttpContext context, string tenant, Task flush, Stream? rest, CancellationTokenSource stall)
+    {
+        using var abort = stall.Token.Register(context.Abort);
+        if (rest is null)
         {
             LogAborted(context.TraceIdentifier, tenant);
             context.Abort();
         }
         await flush;
-        if (copy is not null) await copy.CopyToAsync(context.Response.Body, ChunkBytes, context.RequestAborted);
+        if (rest is null) return;
+        await using var body = new ProgressStream(context.Response.Body, _ => stall.CancelAfter(StallTimeout));
+        await rest.CopyToAsync(body, ChunkBytes, context.RequestAborted);
     }
 
-    private async Task<Stream?> TrySpoolAsync(ReadOnlyMemory<byte> bytes)
+    private FileStream? TryCreateSpool(long bytes)
     {
         var path = Path.Combine(_directory, Path.GetRandomFileName());
         FileStream? file = null;
         try
         {
-            EnsureFreeSpace(bytes.Length);
+            EnsureFreeSpace(bytes);
             file = new FileStream(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             // The open file stays readable, and its space is freed even if the process is killed.
             File.Delete(path);
-            await file.WriteAsync(bytes);
-            file.Position = 0;
-            _failures.RecordSuccess();
             return file;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            if (file is not null) await file.DisposeAsync();
+            file?.Dispose();
+            if (_failures.RecordFailure()) LogUnwritable(_directory, exception);
+            return null;
+        }
+    }
+
+    /// <returns>The file at its start, or null if it could not be written.</returns>
+    private async Task<Stream?> TryFillAsync(FileStream file, Func<Task> write)
+    {
+        try
+        {
+            await write();
+            file.Position = 0;
+            _failures.RecordSuccess();
+            return file;
+        }
+        catch (IOException exception) when (exception is not ObjectStoreException)
+        {
             if (_failures.RecordFailure()) LogUnwritable(_directory, exception);
             return null;
         }

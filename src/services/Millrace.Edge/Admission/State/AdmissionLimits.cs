@@ -1,12 +1,8 @@
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>The concurrency limits of one edge.</summary>
-/// <param name="RequestsMax">
-/// Maximum number of requests between admission and the end of the response. At least 1.
-/// </param>
-/// <param name="BytesMax">
-/// Maximum total size of request bodies, in bytes, whether buffered or announced by Content-Length. At least 1.
-/// </param>
+/// <param name="RequestsMax">Maximum number of admitted requests. At least 1.</param>
+/// <param name="BytesMax">Maximum total size of the buffers for request bodies, in bytes. At least 1.</param>
 /// <param name="Lanes">Number of conversions that run in parallel, used to estimate the wait time. At least 1.</param>
 public readonly record struct AdmissionLimits(int RequestsMax, long BytesMax, int Lanes);
 

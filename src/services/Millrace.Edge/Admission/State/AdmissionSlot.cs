@@ -3,7 +3,7 @@ using Millrace.Core.Tickets;
 namespace Millrace.Edge.Admission.State;
 
 /// <summary>
-/// The slot that a request holds at an edge from admission until the end of the response. Only
+/// The slot that a request holds at an edge from admission until its image is converted or stored. Only
 /// <see cref="TenantSlots"/> modifies a slot.
 /// </summary>
 public sealed class AdmissionSlot

@@ -3,7 +3,8 @@ namespace Millrace.Edge.Admission.State;
 /// <summary>
 /// The current load of one edge, as an immutable state machine in which each method handles one event. Times are
 /// monotonic offsets from an arbitrary origin. An admitted request consists of one <see cref="Arrive"/> call, any
-/// number of <see cref="Grow"/> calls, and one <see cref="Finish"/> call that releases all of its bytes.
+/// number of <see cref="Grow"/> and <see cref="Shrink"/> calls, and one <see cref="Finish"/> call that releases all of
+/// its bytes.
 /// </summary>
 public readonly record struct AdmissionState
 {
@@ -57,6 +58,9 @@ public readonly record struct AdmissionState
         bytes > limits.BytesMax - BytesHeld
             ? Reject(AdmissionVerdict.BytesFull, now)
             : Admit(this with { BytesHeld = BytesHeld + bytes });
+
+    /// <summary>Releases a part of the bytes that an admitted request has reserved.</summary>
+    public AdmissionState Shrink(long bytes) => this with { BytesHeld = BytesHeld - bytes };
 
     /// <summary>Records that an admitted request has ended, successfully or not.</summary>
     /// <param name="bytes">The total number of bytes reserved for the request.</param>

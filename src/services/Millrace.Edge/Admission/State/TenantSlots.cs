@@ -83,6 +83,15 @@ public sealed class TenantSlots(AdmissionLimits limits, int idleMax = 200_000)
         return new(AdmissionVerdict.Admitted, TimeSpan.Zero, place, shed);
     }
 
+    /// <summary>Releases a part of the bytes that a request has reserved.</summary>
+    public void Shrink(AdmissionSlot place, long bytes)
+    {
+        if (place.IsShed) return;
+        State = State.Shrink(bytes);
+        place.Load.Grow(place, -bytes);
+        UpdateRank(place.Load);
+    }
+
     /// <summary>
     /// Moves a request to its final lane. If the move is rejected, the slot stays in its current lane.
     /// </summary>

@@ -38,18 +38,18 @@ internal sealed class JobRequestReader(
     public async Task<(JobRequest? Request, Result<Upload, Problem> Image)> ReadBodyAsync(
         HttpContext context, JobRequest? request, AdmissionPermit permit)
     {
-        using var deadline = new RequestDeadline(convert.Value.BodyTimeout, time, context.RequestAborted, permit.Shed);
         if (request is not null)
         {
             var media = MediaKinds.From(context.Request);
-            return (WithRetention(context, request), await body.ReadAsync(context, media, permit, deadline.Token));
+            return (WithRetention(context, request), await body.ReadAsync(context, media, permit));
         }
-        var text = await json.ReadAsync(context, deadline.Token);
+        var text = await json.ReadAsync(context, permit.Shed);
         if (!text.IsSuccess) return (null, permit.GetEffectiveError(text.Error));
         request = JobRequestParser.Read(text.Value, head.GetPresets(context), out var problem);
         problem ??= Check(context, request!.Webhook, request.Keep);
         if (problem is not null) return (null, head.AddPresetHint(context, problem));
         RequestLogData.From(context).Source = request!.Source;
+        using var deadline = new RequestDeadline(convert.Value.BodyTimeout, time, context.RequestAborted, permit.Shed);
         var image = await sources.ReadForJobAsync(
             context, request.Source!, request.WatermarkSource, permit, deadline,
             [.. request.Transforms.Select(one => one.Transform.Still)]);

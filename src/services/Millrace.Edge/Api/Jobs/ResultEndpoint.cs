@@ -15,7 +15,8 @@ namespace Millrace.Edge.Api.Jobs;
 /// Handles <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>. Returns a stored result or a byte range of it. For
 /// a failed transform, returns the same error as an interactive request.
 /// </summary>
-internal sealed class ResultEndpoint(ApiErrorHandler errors, JobViewReader views, IObjectStore store, TimeProvider time)
+internal sealed class ResultEndpoint(
+    ApiErrorHandler errors, JobViewReader views, IObjectStore store, IResponseBodyWriter body, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
@@ -81,7 +82,7 @@ internal sealed class ResultEndpoint(ApiErrorHandler errors, JobViewReader views
         await using var found = await store.GetAsync(result.Key, range.Bytes, context.RequestAborted);
         if (found is null) return Problem.Create(ProblemKinds.JobExpired);
         range.SetContentHeaders(response, result.Format.MediaType(), result.Bytes);
-        await StoredBody.CopyAsync(context, found);
+        await body.CopyAsync(context, ApiErrorHandler.GetTenant(context), found);
         return null;
     }
 

@@ -21,7 +21,7 @@ namespace Millrace.Edge.Api.Jobs;
 /// </summary>
 internal sealed class UploadEndpoint(
     ApiErrorHandler errors, IObjectStore store, BodyReader body, AdmissionGate gate, ImageLimits limits,
-    IOptions<JobsOptions> options, IOptions<ConvertOptions> convert, TimeProvider time)
+    IOptions<JobsOptions> options, TimeProvider time)
 {
     public const string Path = "/v1/uploads";
 
@@ -47,9 +47,7 @@ internal sealed class UploadEndpoint(
         var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
         using var admitted = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
-        using var deadline = new RequestDeadline(
-            convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
-        var reading = await body.ReadAsync(context, media, admitted, deadline.Token);
+        var reading = await body.ReadAsync(context, media, admitted);
         if (reading.Value is not { } upload) return reading.Error;
         using (upload)
         {
@@ -60,7 +58,8 @@ internal sealed class UploadEndpoint(
             }
             if (admitted.Pin() is { } shed) return shed;
             var id = Guid.CreateVersion7(time.GetUtcNow());
-            deadline.Restart(options.Value.AcceptTimeout);
+            using var deadline = new RequestDeadline(
+                options.Value.AcceptTimeout, time, context.RequestAborted, admitted.Shed);
             try
             {
                 await store.PutAsync(JobKeys.Upload(caller.Tenant, id), upload.Source, PutMode.Create, deadline.Token);

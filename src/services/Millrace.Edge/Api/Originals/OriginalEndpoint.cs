@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
@@ -12,7 +13,7 @@ namespace Millrace.Edge.Api.Originals;
 /// <summary>Handles <c>PUT</c>, <c>GET</c>, <c>HEAD</c> and <c>DELETE /v1/originals/{path}</c>.</summary>
 internal sealed partial class OriginalEndpoint(
     ApiErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
-    ILogger<OriginalEndpoint> log)
+    IResponseBodyWriter body, ILogger<OriginalEndpoint> log)
 {
     public const string AllowUndecodableName = "allowUndecodable";
 
@@ -96,7 +97,7 @@ internal sealed partial class OriginalEndpoint(
         SetValidators(response, original);
         response.Headers.AcceptRanges = "bytes";
         range.SetContentHeaders(response, original.ContentType, original.Bytes);
-        if (file is not null) await StoredBody.CopyAsync(context, file);
+        if (file is not null) await body.CopyAsync(context, tenant, file);
         return null;
     }
 

@@ -32,10 +32,8 @@ internal sealed class OriginalUploader(
             AuthenticatedCaller.From(context).Caller, Lane.Bulk, length ?? HashedBuffer.InitialBytes,
             AdmissionGate.UnlimitedWait, out var refusal);
         if (admitted is null) return refusal;
-        using var deadline = new RequestDeadline(
-            convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
         using var digests = new BodyDigests(context.Request);
-        var reading = await body.ReadAsync(context, media, admitted, deadline.Token, order.BytesMax);
+        var reading = await body.ReadAsync(context, media, admitted, order.BytesMax);
         using var upload = reading.Value;
         if (upload is null) return reading.Error;
         if (!digests.Match()) return Problem.Create(OriginalProblems.DigestMismatch);

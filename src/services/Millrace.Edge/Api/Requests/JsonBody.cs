@@ -1,12 +1,11 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Options;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Requests;
 
 /// <summary>Reads a JSON request body within the edge's limits.</summary>
-internal sealed class JsonBody(BodyReader body, IOptions<ConvertOptions> convert, TimeProvider time)
+internal sealed class JsonBody(BodyReader body)
 {
     // This fits 16 long transforms with a margin.
     private const int BytesMax = 128 * 1024;
@@ -18,8 +17,7 @@ internal sealed class JsonBody(BodyReader body, IOptions<ConvertOptions> convert
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
     public async Task<Result<byte[], Problem>> ReadAsync(HttpContext context, CancellationToken cancellationToken)
     {
-        using var deadline = new RequestDeadline(
-            convert.Value.BodyTimeout, time, context.RequestAborted, cancellationToken);
+        using var deadline = body.StartDeadline(context, cancellationToken);
         try
         {
             return await Reader.ReadAsync(context.Request, deadline.Token);

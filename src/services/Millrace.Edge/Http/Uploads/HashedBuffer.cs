@@ -11,18 +11,17 @@ namespace Millrace.Edge.Http.Uploads;
 /// </summary>
 internal sealed class HashedBuffer : IDisposable
 {
-    /// <summary>The initial buffer size for a body of unknown length.</summary>
+    /// <summary>The initial buffer size, unless the expected length has been reserved.</summary>
     public const int InitialBytes = 64 * 1024;
 
-    /// <summary>
-    /// The maximum initial size, because a client can declare a large Content-Length without sending any data.
-    /// </summary>
+    /// <summary>The maximum initial size, because a sender can declare a large length and send no data.</summary>
     private const int PooledBytesMax = ImageBuffers.PooledBytesMax;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly long _bytesMax;
     private readonly long _bytesExpectedMax;
     private readonly bool _hasExpectedLength;
+    private readonly bool _isReserved;
     private byte[] _array;
     private int _length;
     private bool _isAbandoned;
@@ -30,13 +29,17 @@ internal sealed class HashedBuffer : IDisposable
     /// <summary>Creates an empty buffer.</summary>
     /// <param name="bytesMax">The maximum number of bytes to accept.</param>
     /// <param name="bytesExpected">The upper bound from Content-Length, or null if the length is unknown.</param>
-    public HashedBuffer(long bytesMax, long? bytesExpected)
+    /// <param name="isReserved">
+    /// Whether the expected length has been reserved. If not, the buffer grows in steps as the data arrives.
+    /// </param>
+    public HashedBuffer(long bytesMax, long? bytesExpected, bool isReserved = false)
     {
         _bytesMax = bytesMax;
         _hasExpectedLength = bytesExpected is not null;
+        _isReserved = isReserved;
         _bytesExpectedMax = Math.Min(bytesMax, bytesExpected ?? bytesMax);
         // Allocate one extra byte, so that the final read can detect the end of the stream without growing the array.
-        var first = Math.Min(_bytesExpectedMax + 1, bytesExpected is null ? InitialBytes : PooledBytesMax);
+        var first = Math.Min(_bytesExpectedMax + 1, isReserved ? PooledBytesMax : InitialBytes);
         _array = ImageBuffers.Rent((int)Math.Max(first, 1));
     }
 
@@ -98,7 +101,10 @@ internal sealed class HashedBuffer : IDisposable
 
     private Problem? Grow(long heldBefore, IByteGrant grant)
     {
-        var size = _hasExpectedLength ? _bytesExpectedMax + 1 : Math.Min(2L * _array.Length, _bytesExpectedMax + 1);
+        // Both arrays exist while the data is copied, so a known length is reached from at most half of it.
+        var stepMax = (_hasExpectedLength ? 4L : 2L) * _array.Length;
+        var isLastStep = _isReserved || stepMax > _bytesExpectedMax;
+        var size = isLastStep ? _bytesExpectedMax + 1 : 2L * _array.Length;
         // This happens only if a file grows while it is being read. An HTTP body never exceeds its Content-Length.
         if (size <= _array.Length)
             return Problem.Create(ProblemKinds.SourceFailed, "The source file grew while it was being read.");

@@ -28,7 +28,7 @@ internal static class ImageStreamReader
         var waiting = grant as IWaitingByteGrant;
         if (waiting is not null) await waiting.WaitAsync(length ?? UnknownLengthBytes, cancellationToken);
         if (grant.Reserve(length ?? HashedBuffer.InitialBytes) is { } full) return full;
-        var buffer = new HashedBuffer(bytesMax, length);
+        var buffer = new HashedBuffer(bytesMax, length, isReserved: length is not null);
         var isTaken = false;
         try
         {
