@@ -11,12 +11,16 @@ internal sealed class ServerConnection : IDisposable
     private readonly HttpClient _http;
     private readonly Uri? _address;
 
-    /// <param name="timeout">The timeout of each attempt.</param>
+    /// <param name="timeout">The time for which an attempt may send and receive no data.</param>
     /// <param name="openTenant">The tenant to name in requests to a server that runs with <c>--open</c>.</param>
     public ServerConnection(MillraceOptions options, TimeSpan timeout, string? openTenant = null)
     {
         _address = options.BaseUrl;
-        _http = new HttpClient(HttpHandlers.CreateExternal()) { Timeout = timeout };
+        var handler = new StallTimeoutHandler(HttpHandlers.CreateExternal(), timeout, TimeProvider.System);
+        _http = new HttpClient(new UploadPacingHandler(handler, TimeProvider.System))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
         if (openTenant is not null) _http.DefaultRequestHeaders.Add("Millrace-Tenant", openTenant);
         Client = new MillraceClient(options, _http);
     }
@@ -49,8 +53,7 @@ internal sealed class ServerConnection : IDisposable
         }
         catch (TaskCanceledException exception) when (exception.InnerException is TimeoutException)
         {
-            return RoleHost.Fail(
-                $"The request to {service} at {_address} timed out after {_http.Timeout.TotalSeconds:0} s.");
+            return RoleHost.Fail($"The request to {service} at {_address} timed out. {exception.Message}");
         }
     }
 
