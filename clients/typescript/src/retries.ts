@@ -13,7 +13,7 @@ export interface RetryOptions {
   maxRetries?: number | undefined;
   /** The maximum time from the first attempt of a request to its last retry. Default: 60,000. */
   retryTimeoutMs?: number | undefined;
-  /** The time limit for one attempt, including the upload and the download. Default: 100,000. */
+  /** The time limit for one attempt, including the transfers. Default: 100,000, plus 1,000 per 16 KB of upload. */
   timeoutMs?: number | undefined;
 }
 

@@ -26,6 +26,13 @@ export interface ApiRequest extends RequestOptions {
   body?: ImageBody | string;
 }
 
+/** Leaves time to upload the body at the server's minimum rate. */
+function getDefaultTimeoutMs(body: RequestInit["body"]): number {
+  const bytesPerMs = 16;
+  const bytes = body instanceof Blob ? body.size : ((body as { byteLength?: number } | null)?.byteLength ?? 0);
+  return 100_000 + Math.floor(bytes / bytesPerMs);
+}
+
 /** Sends requests with authentication, region redirects and retries. */
 export class Transport {
   readonly #options: ClientOptions;
@@ -66,7 +73,7 @@ export class Transport {
 
   async #fetch(url: URL, init: RequestInit, signal?: AbortSignal): Promise<Response> {
     signal?.throwIfAborted();
-    const { fetch = globalThis.fetch, timeoutMs = 100_000 } = this.#options;
+    const { fetch = globalThis.fetch, timeoutMs = getDefaultTimeoutMs(init.body) } = this.#options;
     const controller = new AbortController();
     const cancel = () => {
       controller.abort(signal?.reason);

@@ -157,6 +157,17 @@ test("a timeout is retried, and a cancellation is not", async () => {
   assert.equal(attempts, 3);
 });
 
+test("the default timeout leaves time for an upload at 16 KB per second", async (context) => {
+  const { client, delays } = script(context, [status(200), status(200), status(200)], { timeoutMs: undefined });
+  const image = new Uint8Array(4_000_000);
+
+  await client.send("v1/x");
+  await client.send("v1/x", { method: "PUT", body: image });
+  await client.send("v1/x", { method: "PUT", body: new Blob([image]) });
+
+  assert.deepEqual(delays, [100_000, 350_000, 350_000]);
+});
+
 test("restoreAll follows the cursor past an empty step, and reports each skipped path once", async (context) => {
   const skip = (id: string) => [{ id, path: "a/1", code: "precondition-failed" }];
   const { client, requests } = script(context, [
