@@ -14,8 +14,8 @@ internal static class AllDrills
     [
         .. QueueDrills.All, .. DiskDrills.All, .. RoleDrills.All, .. IdentityDrills.All,
         .. PoisonDrills.All, .. LoadDrills.All, .. ClientDrills.All, .. UsageDrills.All, .. WebhookDrills.All,
-        .. ImageUrlDrills.All, BystanderDrill.Drill, .. HeavyLoadDrills.All, BillingDrill.Drill,
-        .. MixDrill.All, .. SoakDrill.All,
+        .. ImageUrlDrills.All, SlowTransferDrill.Drill, BystanderDrill.Drill, .. HeavyLoadDrills.All,
+        BillingDrill.Drill, .. MixDrill.All, .. SoakDrill.All,
     ];
 
     /// <summary>Returns the drill with the given name, or null if there is none.</summary>
