@@ -95,14 +95,7 @@ internal static class ExternalCodecs
         var frames = pages is var (first, count)
             ? new FrameRange(first, count, IsStacked: true)
             : new FrameRange(0, Math.Min(header.Frames, framesUsed), IsStacked: false);
-        // libvips reads only the still image of these formats, which in a PNG need not be the first frame.
-        var isAnimated = header.Format switch
-        {
-            ImageFormat.Png => frames.End > 1 || HeaderProbe.HasPngPoster(bytes),
-            ImageFormat.Avif => frames.End > 1,
-            _ => false,
-        };
-        if (header.Format.Info().HasVipsLoader && !isAnimated) return (bytes, header);
+        if (IsReadByLibvips(bytes, header.Format, frames)) return (bytes, header);
         try
         {
             var decoded = Decode(bytes, header, frames);
@@ -131,6 +124,14 @@ internal static class ExternalCodecs
     public static ImageDecodeException CreateUnavailableError(ImageFormat format) => ImageDecodeException.Unsupported(
         $"{format.Title()} input is not available on this server. The operator must install a working decoder: "
         + KernelBuild.GetDecoderInstallCommand(format) + ".");
+
+    // libvips reads only the still image of a PNG or AVIF, which in a PNG need not be the first frame.
+    private static bool IsReadByLibvips(byte[] bytes, ImageFormat format, FrameRange frames) => format switch
+    {
+        ImageFormat.Png => frames.End <= 1 && !HeaderProbe.HasPngPoster(bytes),
+        ImageFormat.Avif => frames.End <= 1,
+        _ => format.Info().HasVipsLoader,
+    };
 
     private static byte[] Decode(byte[] bytes, ImageHeader header, FrameRange frames) => header.Format switch
     {

@@ -119,21 +119,31 @@ internal static class VipsEncoder
                 keep: keep);
         }
         var isPlain = IsPlain(image, transform, keep) && compression > 0;
-        var isEightBits = image.Format == Enums.BandFormat.Uchar;
-        var exact = isEightBits ? PngPalette.FindColors(image, transform.Palette) : null;
-        if (isPlain && exact is not null) return PlainPng.EncodeIndexed(image, exact, compression);
-        if (isEightBits && PngPalette.AllowsLoss(image, transform.Palette)) return SaveUnfiltered(hasPalette: true);
-        // The quantizer of libvips can change colors even if all of them fit.
-        if (exact is not null && SaveUnfiltered(hasPalette: true) is var png && PngPalette.IsExact(png, image))
-            return png;
-        if (compression == 0) return SaveUnfiltered(hasPalette: false);
+        if (EncodeWithPalette(image, transform, compression, keep, isPlain) is { } indexed) return indexed;
+        if (compression == 0) return SaveUnfiltered(image, transform, compression, keep, hasPalette: false);
         return isPlain ? EncodePlainPng(image, transform, compression) : SavePng(image, transform, compression, keep);
+    }
 
-        // Filters do not help with palette indices or without compression.
-        byte[] SaveUnfiltered(bool hasPalette) => image.PngsaveBuffer(
+    // Returns null if the image gets no palette.
+    private static byte[]? EncodeWithPalette(
+        Image image, Transform transform, int compression, Enums.ForeignKeep keep, bool isPlain)
+    {
+        if (image.Format != Enums.BandFormat.Uchar) return null;
+        var exact = PngPalette.FindColors(image, transform.Palette);
+        if (isPlain && exact is not null) return PlainPng.EncodeIndexed(image, exact, compression);
+        var allowsLoss = PngPalette.AllowsLoss(image, transform.Palette);
+        if (!allowsLoss && exact is null) return null;
+        var png = SaveUnfiltered(image, transform, compression, keep, hasPalette: true);
+        // The quantizer of libvips can change nearly transparent colors even if all colors fit.
+        return allowsLoss || PngPalette.IsExact(png, image) ? png : null;
+    }
+
+    // Filters do not help with palette indices or without compression.
+    private static byte[] SaveUnfiltered(
+        Image image, Transform transform, int compression, Enums.ForeignKeep keep, bool hasPalette) =>
+        image.PngsaveBuffer(
             compression: compression, interlace: transform.Progressive, filter: Enums.ForeignPngFilter.None,
             palette: hasPalette, keep: keep);
-    }
 
     private static byte[] EncodePlainPng(Image image, Transform transform, int level) => PngFilters.Encode(
         image, (pixels, filter, _) => PlainPng.Encode(pixels, filter == Enums.ForeignPngFilter.All, level),

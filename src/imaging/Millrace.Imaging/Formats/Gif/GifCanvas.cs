@@ -37,7 +37,7 @@ public static class GifCanvas
             if (kind == Image)
             {
                 if (isClear && !CoversScreen(reader, position)) return true;
-                isClear = disposal == RestoreBackground || (isClear && disposal == RestorePrevious);
+                isClear = disposal switch { RestoreBackground => true, RestorePrevious => isClear, _ => false };
                 disposal = 0;
                 frames++;
             }

@@ -122,31 +122,38 @@ public sealed record TiffLayout
         var at = page.Offset;
         var width = TiffEntry.Find(reader, at, WidthTag)?.Read(reader) ?? 0;
         var height = TiffEntry.Find(reader, at, HeightTag)?.Read(reader) ?? 0;
-        var samples = ReadFirst(reader, at, SamplesTag) ?? 1;
-        var compression = ReadFirst(reader, at, CompressionTag) ?? 1;
-        var extra = ReadExtraSamples(reader, at, samples);
-        var alpha = extra.FindIndex(kind => kind is Premultiplied or Straight);
-        return new()
+        var compression = ReadFirst(reader, at, CompressionTag, missing: 1);
+        return ReadSamples(reader, at) with
         {
             Index = page.Index,
             Directory = at,
             Width = width,
             Height = height,
             SquareSize = SquarePixels.GetSize(width, height, ReadPixelAspect(reader, at)),
-            Orientation = ReadFirst(reader, at, OrientationTag) ?? ImageShape.Upright,
-            BitsPerSample = ReadFirst(reader, at, BitsTag) ?? 1,
+            Orientation = ReadFirst(reader, at, OrientationTag, ImageShape.Upright),
+            Compression = compression,
+            JpegStream = compression == OldJpeg ? FindJpegStream(reader, at) : null,
+            TileWidth = ReadFirst(reader, at, TileWidthTag),
+            TileHeight = ReadFirst(reader, at, TileHeightTag),
+        };
+    }
+
+    private static TiffLayout ReadSamples(ByteReader reader, long page)
+    {
+        var samples = ReadFirst(reader, page, SamplesTag, missing: 1);
+        var extra = ReadExtraSamples(reader, page, samples);
+        var alpha = extra.FindIndex(kind => kind is Premultiplied or Straight);
+        return new()
+        {
+            BitsPerSample = ReadFirst(reader, page, BitsTag, missing: 1),
             Samples = samples,
             ExtraSamples = extra.Count,
             AlphaIndex = alpha >= 0 ? alpha : null,
             IsPremultiplied = alpha >= 0 && extra[alpha] == Premultiplied,
-            IsFloat = ReadFirst(reader, at, SampleFormatTag) == Float,
-            Compression = compression,
-            JpegStream = compression == OldJpeg ? FindJpegStream(reader, at) : null,
-            Photometric = (TiffPhotometric?)ReadFirst(reader, at, PhotometricTag),
-            IsPlanar = samples > 1 && ReadFirst(reader, at, PlanesTag) == 2,
-            IsSubsampled = !HasFullChroma(reader, at),
-            TileWidth = ReadFirst(reader, at, TileWidthTag) ?? 0,
-            TileHeight = ReadFirst(reader, at, TileHeightTag) ?? 0,
+            IsFloat = ReadFirst(reader, page, SampleFormatTag) == Float,
+            Photometric = (TiffPhotometric?)TiffEntry.Find(reader, page, PhotometricTag)?.Read(reader),
+            IsPlanar = samples > 1 && ReadFirst(reader, page, PlanesTag) == 2,
+            IsSubsampled = !HasFullChroma(reader, page),
         };
     }
 
@@ -174,7 +181,7 @@ public sealed record TiffLayout
         var last = (int)offsets.Count - 1;
         var (stripStart, stripsEnd) = (offsets.Read(reader), offsets.Read(reader, last) + lengths.Read(reader, last));
         var start = ReadFirst(reader, page, JpegOffsetTag) is > 0 and var pointer ? pointer : stripStart;
-        var end = start + (ReadFirst(reader, page, JpegLengthTag) ?? 0);
+        var end = start + ReadFirst(reader, page, JpegLengthTag);
         var isContiguous = stripsEnd <= end || (last == 0 && stripStart <= end);
         if (!isContiguous || stripStart < start || !reader.MatchesAt(start, [0xFF, 0xD8])) return null;
         return (start, Math.Max(end, stripsEnd) - start);
@@ -184,8 +191,8 @@ public sealed record TiffLayout
         TiffEntry.Find(reader, page, SubsamplingTag) is { Count: 2 } factors
         && (factors.Read(reader, 0), factors.Read(reader, 1)) == (1, 1);
 
-    private static int? ReadFirst(ByteReader reader, long page, ushort tag) =>
-        TiffEntry.Find(reader, page, tag) is { } entry ? (int)Math.Min(entry.Read(reader), int.MaxValue) : null;
+    private static int ReadFirst(ByteReader reader, long page, ushort tag, int missing = 0) =>
+        TiffEntry.Find(reader, page, tag) is { } entry ? (int)Math.Min(entry.Read(reader), int.MaxValue) : missing;
 }
 
 /// <summary>The TIFF photometric interpretations that need special handling.</summary>
