@@ -100,6 +100,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             .Append((MountDiagnostics.Part, token => MountDiagnostics.RunAsync(services, arguments.Data, token)));
         if (arguments.Data is { } data)
             checks = checks.Prepend(("store", token => StoreDiagnostics.CheckBucketsAsync(new(data, services), token)));
+        if (!arguments.Scans)
+            checks = checks.Append((TrashDiagnostics.Part, token => TrashDiagnostics.RunAsync(services, token)));
         foreach (var (part, examine) in checks)
         {
             foreach (var finding in await RunWithTimeoutAsync(part, examine, cancellationToken)) yield return finding;
@@ -107,6 +109,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
 
         // A scan has no time limit, because its duration depends on the stored bytes.
         if (!arguments.Scans) yield break;
+        foreach (var finding in await TrashDiagnostics.ScanAsync(services, cancellationToken)) yield return finding;
         foreach (var finding in await OriginalDiagnostics.RunAsync(services, cancellationToken)) yield return finding;
     }
 
