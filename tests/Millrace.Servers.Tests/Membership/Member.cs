@@ -45,10 +45,9 @@ internal sealed partial class Member(MillraceProcess process) : IAsyncDisposable
         Assert.False(await IsReadyAsync());
     }
 
-    public async Task<HttpStatusCode> StoreOriginalAsync()
+    public async Task<HttpStatusCode> ListOriginalsAsync()
     {
-        using var photo = new ByteArrayContent(TestFiles.Photo("exif6-seeding.jpg"));
-        using var response = await _client.PutAsync(Url + "/v1/originals/a.jpg", photo, Cancel);
+        using var response = await _client.GetAsync(Url + "/v1/originals", Cancel);
         return response.StatusCode;
     }
 

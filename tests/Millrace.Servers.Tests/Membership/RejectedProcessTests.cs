@@ -135,8 +135,8 @@ public sealed class RejectedProcessTests : IClassFixture<SingleBroker>, IAsyncDi
         Assert.False(await wrong.IsReadyAsync());
         Assert.True(await edge.IsReadyAsync());
         if (command[0] != "edge") return;
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, await wrong.StoreOriginalAsync());
-        Assert.Equal(HttpStatusCode.Created, await edge.StoreOriginalAsync());
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await wrong.ListOriginalsAsync());
+        Assert.Equal(HttpStatusCode.OK, await edge.ListOriginalsAsync());
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class SmallDiskTests
     private static readonly byte[] Photo = [.. TestFiles.Photo("p16-fossa.jpg"), .. new byte[4_200_000]];
 
     [Fact]
-    public async Task Visitor_CannotFillTheDisk_AndDeletionsFreeAFullDisk()
+    public async Task Visitor_CannotFillTheDisk_AndEmptyingTheTrashFreesAFullDisk()
     {
         using var data = new TemporaryDirectory();
         const string mount = "mount -t tmpfs -o size=200m none \"$0\" && exec setpriv --bounding-set -all \"$@\"";
@@ -23,15 +23,10 @@ public sealed class SmallDiskTests
         var url = $"{(await signed.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["url"]}";
         client.DefaultRequestHeaders.Add("Millrace-Tenant", "other");
 
-        for (var round = 0; round < 5; round++)
-        {
-            var statuses = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => PutAsync(client, url)));
-            Assert.Subset(new HashSet<int> { 200, 201, 429 }, statuses.ToHashSet());
-            Assert.Equal(201, await PutAsync(client, $"/v1/originals/{round}"));
-        }
-        await Wait.UntilAsync(async () => await PutAsync(client, url) == 200, "the visitor can upload again");
+        var statuses = await Task.WhenAll(Enumerable.Range(0, 8).Select(version => PutAsync(client, url, version)));
+        Assert.Equal([201, .. Enumerable.Repeat(403, 7)], statuses.Order());
 
-        var count = 5;
+        var count = 0;
         while (await PutAsync(client, $"/v1/originals/{count}") == 201) count++;
         await File.WriteAllBytesAsync($"/proc/{server.Id}/root{data["foreign"]}", new byte[10 << 20], Cancel);
         for (var i = 0; i < count; i++)
@@ -39,12 +34,16 @@ public sealed class SmallDiskTests
             using var deleted = await client.DeleteAsync($"/v1/originals/{i}", Cancel);
             Assert.Equal(204, (int)deleted.StatusCode);
         }
-        Assert.Equal(200, await PutAsync(client, url));
+        var trash = await client.GetFromJsonAsync<JsonNode>("/v1/originals:trash", Cancel);
+        Assert.InRange(count, 10, 50);
+        Assert.Equal((count, 503), ((int)trash!["trashCount"]!, await PutAsync(client, "/v1/originals/new")));
+        using var emptied = await client.PostAsJsonAsync("/v1/originals:empty-trash", new { all = true }, Cancel);
+        Assert.Equal((200, 201), ((int)emptied.StatusCode, await PutAsync(client, "/v1/originals/new")));
     }
 
-    private static async Task<int> PutAsync(HttpClient client, string url)
+    private static async Task<int> PutAsync(HttpClient client, string url, int version = 0)
     {
-        using var content = new ByteArrayContent(Photo);
+        using var content = new ByteArrayContent([.. Photo, (byte)version]);
         using var response = await client.PutAsync(url, content, Cancel);
         return (int)response.StatusCode;
     }
