@@ -130,13 +130,17 @@ public sealed class OriginalLibrary
         while (after is not null);
     }
 
+    /// <summary>Returns the result that an upload would have now, without storing anything.</summary>
+    public async Task<WriteResult> PredictAsync(
+        string tenant, OriginalUpload upload, WriteConditions conditions, CancellationToken cancellationToken) =>
+        (await PredictAsync(tenant, CreateChange(upload, conditions), cancellationToken)).Expected;
+
     /// <summary>Stores or replaces an original, and returns when it is durable.</summary>
     public async Task<WriteResult> PutAsync(
         string tenant, OriginalUpload upload, WriteConditions conditions, CancellationToken cancellationToken)
     {
-        var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
-        var change = new OriginalChange(original.Version, upload.Path, original, conditions, upload.MovedFrom);
-        var uploading = _garbage.AddUploading(tenant, upload.Path, original.Bytes);
+        var change = CreateChange(upload, conditions);
+        var uploading = _garbage.AddUploading(tenant, upload.Path, upload.Content.Length);
         try
         {
             var (commit, expected) = await PredictAsync(tenant, change, cancellationToken);
@@ -153,7 +157,7 @@ public sealed class OriginalLibrary
         }
         finally
         {
-            _garbage.AddUploading(tenant, upload.Path, -original.Bytes);
+            _garbage.AddUploading(tenant, upload.Path, -upload.Content.Length);
         }
     }
 
@@ -198,6 +202,12 @@ public sealed class OriginalLibrary
         string tenant, IndexCommit commit, string path, CancellationToken cancellationToken) =>
         await _tree.FindAsync(tenant, commit.Root, path, cancellationToken)
         ?? await _tree.FindAsync(tenant, commit.Root, OriginalPath.Normalize(path), cancellationToken);
+
+    private OriginalChange CreateChange(OriginalUpload upload, WriteConditions conditions)
+    {
+        var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
+        return new(original.Version, upload.Path, original, conditions, upload.MovedFrom);
+    }
 
     // Keeping the version keeps its cached results. A damaged file is replaced, because that is how it is repaired.
     private async Task<bool> IsStoredAsync(

@@ -108,9 +108,16 @@ public enum WriteStatus
 
     /// <summary>The path has another file, and <see cref="WriteConditions.MayReplace"/> is false.</summary>
     MayNotReplace,
+
+    /// <summary>The permission for a single upload has already been used.</summary>
+    ClaimTaken,
 }
 
 /// <summary>The result of an upload or a deletion.</summary>
 /// <param name="Before">The original at the path before the write, or null if there was none.</param>
 /// <param name="After">The original at the path after the write, or null if there is none.</param>
-public sealed record WriteResult(WriteStatus Status, StoredOriginal? Before, StoredOriginal? After);
+public sealed record WriteResult(WriteStatus Status, StoredOriginal? Before, StoredOriginal? After)
+{
+    /// <summary>Whether the write has taken effect, now or earlier.</summary>
+    public bool IsAccepted => Status is WriteStatus.Written or WriteStatus.Repeated;
+}

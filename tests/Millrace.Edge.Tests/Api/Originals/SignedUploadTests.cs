@@ -35,6 +35,30 @@ public sealed class SignedUploadTests
             (await server.SendAnonymouslyAsync("PUT", url, image, headers)).Outcome;
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Retry_WhileTheFirstAttemptIsStalledOrAfterItFailed_Succeeds(bool fails)
+    {
+        await using var server = await StartAsync();
+        var url = await server.SignAsync(new { path = "a", overwrite = false });
+        var (stalled, resumed) = (new TaskCompletionSource(), new TaskCompletionSource());
+        server.Store.OnPut = key => key.ToString().Contains("/contents/", StringComparison.Ordinal)
+            && stalled.TrySetResult() ? resumed.Task : Task.CompletedTask;
+        var first = PutAsync(1);
+        await stalled.Task;
+        if (fails) resumed.SetException(new ObjectStoreException(ObjectStoreFault.Unavailable, "The store is down."));
+
+        string[] outcomes = [await PutAsync(2), await PutAsync(1), await PutAsync(2)];
+        resumed.TrySetResult();
+
+        Assert.Equal(["403 upload-url-used", "201", "403 upload-url-used"], outcomes);
+        Assert.Equal(fails ? "503 store-unavailable" : "200", await first);
+
+        async Task<string> PutAsync(int version) =>
+            (await server.SendAnonymouslyAsync("PUT", url, Image(version))).Outcome;
+    }
+
     [Fact]
     public async Task SignedUrl_FromAnotherOriginOnAnotherEdge_StoresTheSignersOriginal()
     {

@@ -47,6 +47,7 @@ internal static class OriginalResponse
             Problem.Create(OriginalProblems.ReplacingTooFast) with { RetryAfter = conditions.Garbage!.Grace },
         WriteStatus.Damaged => Problem.Create(OriginalProblems.Corrupt),
         WriteStatus.MayNotReplace => Problem.Create(OriginalProblems.Undecodable),
+        WriteStatus.ClaimTaken => Problem.Create(OriginalProblems.UploadUrlUsed),
         WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
         WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
         WriteStatus.TrashLimitExceeded => Problem.Create(OriginalProblems.TrashLimitExceeded) with

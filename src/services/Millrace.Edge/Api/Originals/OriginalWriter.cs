@@ -33,16 +33,11 @@ internal sealed partial class OriginalWriter(
     {
         var caller = AuthenticatedCaller.From(context).Caller;
         var library = libraries.Select(caller);
-        if (claim is not null && !await claim.TryTakeAsync(library.Store))
-            return await RepeatAsync(context, library, caller.Tenant, upload);
         var limited = AddLimits(conditions, caller);
-        var result = await StoreAsync(
-            caller, limited, () => library.PutAsync(caller.Tenant, upload, limited, CancellationToken.None));
-        if (!result.IsSuccess)
-        {
-            if (claim is not null) await claim.ReleaseAsync(library.Store);
-            return await ExplainAsync(caller, result.Error);
-        }
+        var result = await StoreAsync(caller, limited, () => claim is null
+            ? library.PutAsync(caller.Tenant, upload, limited, CancellationToken.None)
+            : claim.PutAsync(library, caller.Tenant, upload, limited));
+        if (!result.IsSuccess) return await ExplainAsync(caller, result.Error);
         if (result.Value.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
         await OriginalResponse.SendAsync(context, result.Value.After!, isNew: result.Value.Before is null);
         return null;
@@ -122,17 +117,6 @@ internal sealed partial class OriginalWriter(
             LogFull(caller.Tenant, exception.Message);
             return OriginalResponse.StoreFull;
         }
-    }
-
-    // A used URL still accepts the file that it has stored, because the response may have been lost.
-    private static async Task<Problem?> RepeatAsync(
-        HttpContext context, OriginalLibrary library, string tenant, OriginalUpload upload)
-    {
-        var current = await library.FindAsync(tenant, upload.Path, context.RequestAborted);
-        if (current?.Sha256 != Convert.ToHexStringLower(upload.Hash!))
-            return Problem.Create(OriginalProblems.UploadUrlUsed);
-        await OriginalResponse.SendAsync(context, current, isNew: false);
-        return null;
     }
 
     private WriteConditions AddLimits(WriteConditions conditions, Caller caller) => conditions with
