@@ -54,9 +54,6 @@ internal static partial class SettingsCheck
         return wrong;
     }
 
-    /// <summary>Returns an error for each effective duration that has two plausible readings.</summary>
-    public static IEnumerable<string> FindAmbiguous(IEnumerable<ConfiguredSetting> given) => FindInvalid(given).Values;
-
     /// <summary>Returns the errors from the rules of the configured sections.</summary>
     public static IReadOnlyList<string> FindRuleViolations(IConfiguration configuration)
     {
