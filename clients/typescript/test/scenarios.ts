@@ -32,7 +32,7 @@ async function convert(): Promise<void> {
   report("convert", image.contentType);
   report("bad parameter", await failure(client.convert(photo, { quality: 101 })));
   report("not an image", await failure(client.convert(new Blob(["This is not an image."]), {})));
-  report("too large", await failure(client.convert(new Uint8Array(40 << 20), {})));
+  report("too large", await failure(client.convert(new Uint8Array(129 << 20), {})));
   report("wrong key", await failure(new MillraceClient({ baseUrl, apiKey: "mr_wrong" }).convert(photo, {})));
 }
 

@@ -304,7 +304,7 @@ public sealed class ConvertTests : IDisposable
     [Fact]
     public async Task Image_LargerThanTheServersDefaultLimit_IsConverted()
     {
-        var path = _folder.Write("long.jpg", [.. Photo, .. new byte[33 << 20]]);
+        var path = _folder.Write("long.jpg", [.. Photo, .. new byte[129 << 20]]);
 
         var (exitCode, _, errors) = await RunAsync(path, _folder["out.webp"], "--width", "50");
 

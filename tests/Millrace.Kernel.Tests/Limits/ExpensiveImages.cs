@@ -46,8 +46,8 @@ internal static class ExpensiveImages
     {
         var avif = Raster.Paint(64, 64, (_, _) => ColorAssert.Red).Encode(MagickFormat.Avif);
         var sides = avif.AsSpan().IndexOf("ispe"u8);
-        BinaryPrimitives.WriteInt32BigEndian(avif.AsSpan(sides + 8), 16_000);
-        BinaryPrimitives.WriteInt32BigEndian(avif.AsSpan(sides + 12), 16_000);
+        BinaryPrimitives.WriteInt32BigEndian(avif.AsSpan(sides + 8), 17_000);
+        BinaryPrimitives.WriteInt32BigEndian(avif.AsSpan(sides + 12), 17_000);
         return avif;
     }
 

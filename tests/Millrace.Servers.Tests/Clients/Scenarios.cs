@@ -53,7 +53,7 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         Report("bad parameter", await GetFailureAsync(client.ConvertAsync(Photo, new() { Quality = 101 })));
         var text = new MemoryStream("This is not an image."u8.ToArray());
         Report("not an image", await GetFailureAsync(client.ConvertAsync(text, new())));
-        Report("too large", await GetFailureAsync(client.ConvertAsync(new MemoryStream(new byte[40 << 20]), new())));
+        Report("too large", await GetFailureAsync(client.ConvertAsync(new MemoryStream(new byte[129 << 20]), new())));
         Report("wrong key", await GetFailureAsync(CreateClient("mr_wrong").ConvertAsync(Photo, new())));
     }
 
