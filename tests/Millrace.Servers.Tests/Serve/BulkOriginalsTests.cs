@@ -104,7 +104,8 @@ public sealed class BulkOriginalsTests : IDisposable
         async Task<int?> CountObjectsAsync() =>
             (await s3.ListObjectsV2Async(new() { BucketName = "originals" }, Cancel)).KeyCount;
 
-        static async Task KillAsync(string[] arguments, Func<Task<bool>> hasProgress, params (string, string)[] variables)
+        static async Task KillAsync(
+            string[] arguments, Func<Task<bool>> hasProgress, params (string, string)[] variables)
         {
             await using var process = MillraceProcess.Start(arguments, variables);
             await Wait.UntilAsync(
