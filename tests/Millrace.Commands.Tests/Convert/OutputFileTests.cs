@@ -37,6 +37,14 @@ public sealed class OutputFileTests : IDisposable
     }
 
     [Fact]
+    public async Task Result_AboveItsByteLimit_IsNotWritten()
+    {
+        Assert.Equal(1, await ConvertAsync("in/a.jpg", "small.jpg", "--max-bytes", "100"));
+
+        Assert.Equal(["in/a.jpg"], _folder.Files);
+    }
+
+    [Fact]
     public async Task EmptyFile_IsReplaced()
     {
         var file = _folder.Write("temporary", []);

@@ -63,10 +63,17 @@ internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long byt
     private async Task WriteAsync(
         WorkItem item, byte[] source, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
+        outcome = outcome.LimitBytes(item.Transform.BytesMax);
         using var image = outcome.Image;
         if (image is null)
         {
             report.AddFailure(item.Input, outcome.Reason);
+            return;
+        }
+        if (InPlace is null && item.Transform.KeepAnimation(image.Source) != item.Transform)
+        {
+            report.AddFailure(
+                item.Input, "An animated AVIF cannot be written. Add --format webp, or --animation first.");
             return;
         }
         try
