@@ -140,6 +140,19 @@ public sealed class UploadCheckTests
         Assert.Equal("422 damaged", reply.Outcome);
     }
 
+    [Theory]
+    [InlineData(0x00, "200")]
+    [InlineData(0x01, "422 replacement-undecodable")]
+    public async Task Put_OfAJpegXl_ReplacesOnlyIfItIsNotAnimated(byte animationFlag, string outcome)
+    {
+        _convert = Converters.Echo;
+        await using var server = await StartAsync();
+        await server.PutAsync("a", 1);
+        byte[] header = [0xFF, 0x0A, 0x41, 0x04, animationFlag, 0, 0, 0];
+
+        Assert.Equal(outcome, (await server.SendAsync("PUT", One, FakeImages.Body(header))).Outcome);
+    }
+
     [Fact]
     public async Task Put_OfAnAnimationAboveTheFrameLimit_IsRejected()
     {

@@ -58,14 +58,20 @@ internal static class JxlHeader
     }
 
     /// <summary>Returns the orientation from 1 to 8, which the decoder applies.</summary>
-    public static int ReadOrientation(ReadOnlySpan<byte> bytes)
+    public static int ReadOrientation(ReadOnlySpan<byte> bytes) => ReadExtraFields(bytes).Orientation;
+
+    /// <summary>Also returns true if the animation flag follows fields that this parser does not read.</summary>
+    public static bool MayBeAnimated(ReadOnlySpan<byte> bytes) => ReadExtraFields(bytes).Flags != 0;
+
+    // The flags are for the intrinsic size, the preview and the animation.
+    private static (int Orientation, long Flags) ReadExtraFields(ReadOnlySpan<byte> bytes)
     {
         var bits = new LowBitReader(new ByteReader(FindCodestream(bytes)).From(2));
         var isSmall = bits.ReadBits(1) == 1;
         ReadDimension(ref bits, isSmall);
         if (bits.ReadBits(3) == 0) ReadDimension(ref bits, isSmall);
         var hasExtraFields = bits.ReadBits(1) == 0 && bits.ReadBits(1) == 1;
-        return hasExtraFields ? (int)bits.ReadBits(3) + 1 : ImageShape.Upright;
+        return hasExtraFields ? ((int)bits.ReadBits(3) + 1, bits.ReadBits(3)) : (ImageShape.Upright, 0);
     }
 
     private static void SkipDepth(ref LowBitReader bits)

@@ -37,7 +37,12 @@ internal sealed class UploadCheck(
         if (allFrames.Failure is { } excess && header.Format.Info().MayBeAnimated)
             return Problem.Create(ProblemKinds.FromFailure(excess), allFrames.Reason);
         var outcome = await DecodeAsync(context, upload, header, allFrames);
-        if (outcome?.Failure is not { } failure) return UploadVerdict.Decodable;
+        if (outcome?.Failure is not { } failure)
+        {
+            return Truncation.IsUndetectable(upload.Source.Span, header.Format)
+                ? new UploadVerdict($"Only the first frame of a {header.Format.Title()} animation can be decoded.")
+                : UploadVerdict.Decodable;
+        }
         var problem = ConversionProblems.Create(ProblemKinds.FromFailure(failure), header, outcome.Reason);
         if (failure == ConversionFailure.Damaged) return problem;
         if (failure.Kind() == FailureKind.Service)
@@ -71,6 +76,8 @@ internal sealed class UploadCheck(
 
     private static List<Transform> GetTransforms(ImageHeader header)
     {
+        // The fast path's decoder accepts corrupt AVIF data that fails in other conversions.
+        if (header is { Format: ImageFormat.Avif, Frames: 1 }) return [Thumbnail with { Format = ImageFormat.Png }];
         if (header.Frames == 1) return [Thumbnail];
         if (header.Format.Info().MayBeAnimated) return [Thumbnail with { Format = ImageFormat.Gif }];
 
