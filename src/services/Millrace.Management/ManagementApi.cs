@@ -22,7 +22,8 @@ internal sealed class ManagementApi(
     Lazy<EdgeUrlSettings> edge)
 {
     private readonly TenantEndpoints _tenants = new(tenants, plans);
-    private readonly ExtrasEndpoints _extras = new(extras, tenants, site, new(() => edge.Value.Rules));
+    private readonly ExtrasEndpoints _extras = new(
+        extras, tenants, new PresetRules(site, new(() => edge.Value.Rules), new(() => edge.Value.HasWatermark)));
 
     /// <summary>Maps both the operator endpoints and the tenant self-service endpoints.</summary>
     public void Map(RouteTable routes)

@@ -52,6 +52,8 @@ internal static class ManagementHost
         var rules = UrlRules.Read(configuration);
         var dialects = ServerDialects.Check(serving) is null ? new ServerDialects(serving, sources, rules).All : [];
         var server = new UrlOwner(rules.PathPrefix, serving.CreateSigningPolicy(isOpen: false), dialects);
-        return new(rules, serving.SignatureSize) { Server = server };
+        var watermark = configuration.GetSection(WatermarkOptions.Section).Read<WatermarkOptions>() ?? new();
+        var hasWatermark = watermark is not { Path: "", Source: "", Data: "" };
+        return new(rules, serving.SignatureSize) { Server = server, HasWatermark = hasWatermark };
     }
 }

@@ -15,12 +15,12 @@ internal static class PresetsCommand
 
     private static readonly Argument<string> Transform = new("transform")
     {
-        Description = "Query string for /v1/images:convert, for example width=300&format=webp.",
+        Description = "URL options, such as rs:fill:300:200/q:70, or a query string, such as width=300&format=webp.",
     };
 
     public static Command Create() => Group(
         "presets", "Manages tenants' named transforms.",
-        Declare("list", "Lists a tenant's presets.").Show(),
+        Declare("list", "Lists a tenant's presets, and those in the settings that apply to it.").Show(),
         Declare("put", "Creates or replaces a preset.", Name, Transform).Update(Put),
         Declare("remove", "Removes a preset. URLs that use it are then rejected.", Name).Update(Remove));
 
@@ -37,7 +37,9 @@ internal static class PresetsCommand
     }
 
     private static void Write(JsonNode setting) => JsonOutput.WriteTable(
-        setting[Field]!.AsObject()
-            .Select(each => new JsonObject { ["name"] = each.Key, ["transform"] = $"{each.Value}" }),
-        "name", "transform");
+        ToRows(setting[Field], "saved").Concat(ToRows(setting["fromSettings"], "settings")),
+        "name", "transform", "origin");
+
+    private static IEnumerable<JsonObject> ToRows(JsonNode? presets, string origin) => (presets?.AsObject() ?? [])
+        .Select(each => new JsonObject { ["name"] = each.Key, ["transform"] = $"{each.Value}", ["origin"] = origin });
 }

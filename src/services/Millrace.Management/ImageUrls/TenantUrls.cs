@@ -1,6 +1,4 @@
 using Millrace.Core.Identity;
-using Millrace.Core.Originals;
-using Millrace.Imaging.Dialects;
 using Millrace.Management.Tenants;
 using Millrace.Urls;
 using Millrace.Urls.Inspection;
@@ -18,6 +16,9 @@ public sealed record EdgeUrlSettings(ImageUrlRules Rules, int SignatureSize)
 
     /// <summary>The keys and dialects of the server's own URLs, or null if they are unknown.</summary>
     public UrlOwner? Server { get; init; }
+
+    /// <summary>Whether the server has a default watermark.</summary>
+    public bool HasWatermark { get; init; }
 }
 
 /// <summary>Signs and explains one tenant's image URLs with the rules that an edge applies to them.</summary>
@@ -113,7 +114,7 @@ internal sealed class TenantUrls(
     {
         var owner = UrlOwner.ForTenant(ToAccount(extras), edge.Rules, edge.SignatureSize, isSite ? edge.Server : null);
         var dialects = owner.Dialects.Select(
-            dialect => dialect with { AllowsSource = source => AllowsSource(extras, source) });
+            dialect => dialect with { AllowsSource = extras.AllowsSource });
         return owner with { Dialects = [.. dialects] };
     }
 
@@ -126,10 +127,4 @@ internal sealed class TenantUrls(
 
     private static AccountUrls ToAccount(TenantExtras extras) =>
         new(extras.SigningPairs, extras.Presets, extras.Dialects ?? [], extras.Pictures is { AllowsUnsigned: true });
-
-    private static bool AllowsSource(TenantExtras extras, string source) =>
-        OriginalPath.FromSource(source) is not null
-        || SourceDirectories.Find(extras.Originals, source) is not null
-        || (Uri.TryCreate(WebUrl.Escape(source), UriKind.Absolute, out var url)
-            && extras.Sources.Any(allowed => allowed.Matches(url)));
 }

@@ -3,7 +3,6 @@ using Millrace.Core.Identity;
 using Millrace.Imaging.Dialects;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
-using Millrace.Urls;
 
 namespace Millrace.Management.Tenants;
 
@@ -11,9 +10,7 @@ namespace Millrace.Management.Tenants;
 /// The endpoints for a tenant's allowed sources, presets, host names, dialects and image URL settings. Each setting is
 /// read and replaced as a whole.
 /// </summary>
-/// <param name="serverRules">The rules of the server's own URLs, which are read on first use.</param>
-internal sealed class ExtrasEndpoints(
-    ExtrasRepository extras, TenantRepository tenants, SiteTenant site, Lazy<ImageUrlRules> serverRules)
+internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository tenants, PresetRules presets)
 {
     public void Map(RouteTable routes, TenantRoute at)
     {
@@ -78,7 +75,7 @@ internal sealed class ExtrasEndpoints(
         GetAsync(call, (found, tag) => ToResponse(found.Sources, tag));
 
     private Task<ApiResponse> GetPresetsAsync(ApiRequest call) =>
-        GetAsync(call, (found, tag) => ToResponse(found.Presets, tag));
+        GetAsync(call, (found, tag) => ToResponse(call.Tenant, found.Presets, tag));
 
     private Task<ApiResponse> GetImageSettingsAsync(ApiRequest call) =>
         GetAsync(call, (found, tag) => ToResponse(found.Pictures, tag));
@@ -96,22 +93,10 @@ internal sealed class ExtrasEndpoints(
     private async Task<ApiResponse> PutPresetsAsync(ApiRequest call, PresetsForm body)
     {
         if (body.Presets.Values.Contains(null!))
-            return FieldProblem.Invalid("presets", "a preset is null", "a query string accepted by images:convert");
+            return FieldProblem.Invalid("presets", "a preset is null", "URL options or a query string");
         return await PutAsync(
-            call, before => ReplacePresets(call.Tenant, before, body.Presets), tag => ToResponse(body.Presets, tag));
-    }
-
-    // An unchanged preset is accepted, so that a name that the settings gained later does not block other changes.
-    private Result<TenantExtras, ManagementError> ReplacePresets(
-        string tenant, TenantExtras before, IReadOnlyDictionary<string, string> presets)
-    {
-        var changed = presets.Except(before.Presets).Select(preset => preset.Key);
-        if (tenant == site.Id && changed.FirstOrDefault(serverRules.Value.Presets.ContainsKey) is { } name)
-        {
-            return ManagementError.Invalid(
-                $"The preset '{name}' is defined in Pictures:Url:Presets. Choose another name, or change it there.");
-        }
-        return before with { Presets = presets };
+            call, before => presets.Replace(call.Tenant, before, body.Presets),
+            tag => ToResponse(call.Tenant, body.Presets, tag));
     }
 
     private Task<ApiResponse> PutImageSettingsAsync(ApiRequest call, PicturesForm body)
@@ -177,8 +162,10 @@ internal sealed class ExtrasEndpoints(
         },
         TenantJson.Default.SourcesForm, tag);
 
-    private static ApiResponse ToResponse(IReadOnlyDictionary<string, string> presets, string tag) =>
-        ApiResponse.Json(new PresetsForm { Presets = presets }, TenantJson.Default.PresetsForm, tag);
+    private ApiResponse ToResponse(string tenant, IReadOnlyDictionary<string, string> saved, string tag) =>
+        ApiResponse.Json(
+            new PresetsForm { Presets = saved, FromSettings = presets.FindInSettings(tenant) },
+            TenantJson.Default.PresetsForm, tag);
 
     private static ApiResponse ToResponse(ImageUrlSettings? terms, string tag) => ApiResponse.Json(
         new PicturesForm { Unsigned = terms?.AllowsUnsigned ?? false, Fallback = terms?.Fallback },

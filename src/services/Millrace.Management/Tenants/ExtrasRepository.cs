@@ -8,6 +8,7 @@ using Millrace.Core.Webhooks;
 using Millrace.Imaging.Signing;
 using Millrace.Imaging.Transforms;
 using Millrace.Management.Store;
+using Millrace.Urls.Imgproxy;
 
 namespace Millrace.Management.Tenants;
 
@@ -118,6 +119,7 @@ public sealed class ExtrasRepository
     // The canonical form omits the default gravity, but naming that gravity overrides the focal point of an original.
     private static string CanonicalizePreset(string preset)
     {
+        if (!PresetText.IsQuery(preset)) return preset;
         var parsed = TransformParser.Parse(preset).Value!;
         var text = TransformSerializer.Write(parsed.Transform);
         if (!parsed.NamesPosition || TransformParser.Parse(text).Value is { NamesPosition: true }) return text;
@@ -193,12 +195,16 @@ public sealed class ExtrasRepository
                 : null;
     }
 
-    private static string? CheckPresets(IReadOnlyDictionary<string, string> presets)
+    /// <summary>Checks the number and the names of presets, and the syntax of those that are queries.</summary>
+    internal static string? CheckPresets(IReadOnlyDictionary<string, string> presets)
     {
         if (presets.Count > PresetsMax) return $"At most {PresetsMax} presets are allowed.";
         foreach (var (name, transform) in presets)
         {
             if (!IdentityNames.IsValid(name)) return "A preset name must be 1 to 64 characters from a-z, 0-9 and '-'.";
+
+            // URL options can refer to the presets in the settings, so PresetRules checks them.
+            if (!PresetText.IsQuery(transform)) continue;
             var parsing = TransformParser.Parse(transform);
             if (!parsing.IsSuccess) return $"The preset '{name}' is invalid: {parsing.Error}";
         }

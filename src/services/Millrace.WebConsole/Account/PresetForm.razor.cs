@@ -1,10 +1,12 @@
 using Microsoft.AspNetCore.Components;
+using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;
 
 /// <summary>Saves a transform as a preset, and asks before it replaces one.</summary>
 public sealed partial class PresetForm
 {
+    private TextInput _field = null!;
     private string _name = "";
     private string _text = "";
 
@@ -13,17 +15,25 @@ public sealed partial class PresetForm
 
     [Parameter] public EventCallback OnSaved { get; set; }
 
+    /// <summary>Fills the form with a stored preset.</summary>
+    public async Task EditAsync(string name, string text)
+    {
+        (_name, _text) = (name, text);
+        StateHasChanged();
+        await _field.FocusAsync();
+    }
+
     private async Task SaveAsync()
     {
         var (name, transform) = (_name.Trim(), Transform ?? _text.Trim());
-        var exists = false;
+        string? stored = null;
         var isRead = await RunAsync(async () =>
         {
             var list = await Session.Management.GetAsync<PresetsForm>($"{TenantPath}/presets", Closing);
-            exists = list.Presets.ContainsKey(name);
+            stored = list.Presets.GetValueOrDefault(name);
         });
-        var warning = $"Every URL that uses {name} will return the new transform.";
-        if (!isRead || (exists && !await ConfirmAsync("Replace this preset?", warning, "Replace"))) return;
+        if (!isRead) return;
+        if (stored is not null && !await ConfirmReplacementAsync(new(name, stored, transform))) return;
         var success = $"The preset was saved. Use pr:{name} in a URL.";
         if (!await RunAsync(() => UpdateAsync<PresetsForm>("presets", Add), success)) return;
         (_name, _text) = ("", "");
@@ -32,4 +42,7 @@ public sealed partial class PresetForm
         PresetsForm Add(PresetsForm list) =>
             new() { Presets = new Dictionary<string, string>(list.Presets) { [name] = transform } };
     }
+
+    private Task<bool> ConfirmReplacementAsync(ValueChange change) => ConfirmAsync(
+        "Replace this preset?", $"Every URL that uses {change.Name} will return the new transform.", "Replace", change);
 }
