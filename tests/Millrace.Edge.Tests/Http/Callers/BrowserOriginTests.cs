@@ -7,7 +7,7 @@ using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Http.Callers;
 
-/// <summary>Tests which web pages can change the stored state of a server without API keys.</summary>
+/// <summary>Tests which web pages can use the stored state of a server without API keys.</summary>
 public sealed partial class BrowserOriginTests
 {
     private const string Photo = "/v1/originals/shoes/a.png";
@@ -17,7 +17,7 @@ public sealed partial class BrowserOriginTests
 
     [Theory]
     [InlineData("127.0.0.1:80", null, null, true)]
-    [InlineData("images.internal", null, null, true)]
+    [InlineData("images.internal", null, null, false)]
     [InlineData("127.0.0.1:81", "http://127.0.0.1:81", "same-origin", true)]
     [InlineData("localhost:81", "http://localhost:81", null, true)]
     [InlineData("[::1]:81", "http://[::1]:81", null, true)]
@@ -49,6 +49,27 @@ public sealed partial class BrowserOriginTests
         if (deletes) return;
         await response.ProblemAsync(403, Rejected);
         Assert.Contains("Pictures:AllowOrigins", await response.TextAsync(), StringComparison.Ordinal);
+    }
+
+    // After DNS rebinding, a page reads without an Origin header, so only the host name gives it away.
+    [Theory]
+    [InlineData("Host", "localhost:81", 200)]
+    [InlineData("Host", "shop.example", 200)]
+    [InlineData("Host", "rebound.example:81", 403)]
+    [InlineData("X-Forwarded-For", "203.0.113.7", 403)]
+    public async Task StoredData_IsReadOnlyAtATrustedHostName(string header, string value, int status)
+    {
+        await using var server = await StartAsync(
+            ("Pictures:AllowOrigins:0", "*"), ("Pictures:AllowOrigins:1", "https://shop.example"));
+        (await server.SendAsync(HttpMethod.Put, Photo, FakeImages.Body())).EnsureSuccessStatusCode();
+
+        foreach (var path in (string[])[
+            "/v1/originals", Photo, "/v1/originals:trash", "/v1/jobs",
+            "/v1/sources:convert?source=original:///shoes/a.png"])
+        {
+            using var response = await server.GetAsync(path, (header, value));
+            Assert.Equal((path, status), (path, (int)response.StatusCode));
+        }
     }
 
     [Fact]

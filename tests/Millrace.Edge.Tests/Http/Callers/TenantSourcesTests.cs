@@ -59,6 +59,27 @@ public sealed class TenantSourcesTests
     }
 
     [Theory]
+    [InlineData(KeyScopes.Convert | KeyScopes.OriginalsWrite, false)]
+    [InlineData(KeyScopes.Convert | KeyScopes.OriginalsWrite | KeyScopes.OriginalsRead, true)]
+    public async Task StoredSource_NeedsTheReadScopeInEveryRequest(KeyScopes scopes, bool isAllowed)
+    {
+        const string source = "local:///a/photo.png";
+        var (feed, store) = (KeyServer.CreateFeed(), new MemorySourceStore { ["/a/photo.png"] = FakeImages.Png() });
+        feed.Put(Accounts.Tenant(KeyServer.Tenant) with { Extras = new() { Originals = ["local:///a/"] } });
+        feed.Put(Accounts.Key(KeyServer.Own, KeyServer.Tenant) with { Scopes = scopes });
+        await using var server = await KeyServer.StartAsync(feed, added => added.AddSingleton<ISourceStore>(store));
+
+        using var converted = await server.SendAsync(
+            HttpMethod.Get, "/v1/sources:convert?source=" + source, KeyServer.Own);
+        using var info = await server.SendAsync(HttpMethod.Get, "/v1/sources:info?source=" + source, KeyServer.Own);
+        using var copy = await server.SendAsync(
+            HttpMethod.Post, "/v1/originals:copy", KeyServer.Own, Json($$"""{"source": "{{source}}", "path": "a"}"""));
+
+        Assert.Equal(isAllowed, converted.IsSuccessStatusCode);
+        Assert.All([converted, info, copy], reply => Assert.Equal(isAllowed, (int)reply.StatusCode != 403));
+    }
+
+    [Theory]
     [InlineData("local:///a/photo.png", KeyServer.Own, 202)]
     [InlineData("local:///a/none.png", KeyServer.Own, 404)]
     [InlineData("local:///a/photo.png", KeyServer.Other, 400)]

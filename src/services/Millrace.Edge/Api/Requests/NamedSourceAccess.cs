@@ -30,6 +30,13 @@ internal sealed class NamedSourceAccess(
         && (source.StartsWith("http:", StringComparison.OrdinalIgnoreCase)
             || source.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>
+    /// Returns whether a source is a tenant's stored file. A web server decides itself who may read a URL, and the ID
+    /// of an upload is known only to the key that has created it.
+    /// </summary>
+    public static bool IsStoredFile(string source) =>
+        !IsUrl(source) && !source.StartsWith(UploadScheme, StringComparison.Ordinal);
+
     /// <summary>Returns where a source is, or an error if the tenant may not read it.</summary>
     public Result<NamedSourceLocation, Problem> Check(string tenant, string source)
     {

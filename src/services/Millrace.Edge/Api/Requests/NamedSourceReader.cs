@@ -35,8 +35,8 @@ internal sealed class NamedSourceReader(
         params IReadOnlyList<VideoStill> stills)
     {
         RequestLogData.From(context).Source = source;
-        if (OriginalPath.IsSource(source) && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } denied)
-            return denied;
+        var isStored = NamedSourceAccess.IsStoredFile(source);
+        if (isStored && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } denied) return denied;
         var reading = await ReadForJobAsync(context, source, watermark: null, admitted, deadline, stills);
         return reading.Error?.Kind == ProblemKinds.BadJob
             ? reading.Error with { Kind = ProblemKinds.BadParameter }

@@ -6,7 +6,7 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Http.Callers;
 
 /// <summary>
-/// Keeps other websites from changing the stored state of a server without API keys. CORS is not enough, because a
+/// Keeps other websites from using the stored state of a server without API keys. CORS is not enough, because a
 /// browser sends some requests without a preflight, and DNS rebinding gives a page the origin of its target.
 /// </summary>
 /// <param name="listed">The origins whose pages are trusted. The wildcard matches only loopback origins.</param>
@@ -15,17 +15,28 @@ internal sealed class BrowserOriginCheck(IReadOnlyList<string> listed)
     private static readonly Problem Rejected =
         Problem.Create(ProblemKinds.OriginNotAllowed) with { ClosesConnection = true };
 
-    /// <summary>Returns whether the method and the endpoint of a request can change stored state.</summary>
-    public static bool ChangesState(HttpContext context) =>
-        !HttpMethods.IsGet(context.Request.Method) && !HttpMethods.IsHead(context.Request.Method)
-        && context.GetEndpoint()?.Metadata.GetMetadata<StatelessEndpoint>() is null;
+    /// <summary>Returns whether the endpoint of a request can read or change stored state.</summary>
+    public static bool UsesState(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<StatelessEndpoint>() is null;
 
-    /// <summary>Returns an error if a browser sent the request for a page that is not trusted.</summary>
+    /// <summary>Returns an error if the host name is not trusted, or an untrusted page asks for a change.</summary>
     public Problem? Check(HttpRequest request)
     {
+        if (!IsTrustedHost(request)) return Rejected;
+        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) return null;
         var (origin, site) = (request.Headers.Origin.ToString(), request.Headers["Sec-Fetch-Site"].ToString());
         var isBrowser = origin.Length > 0 || site.Length > 0;
         return !isBrowser || IsListed(origin) || IsOwnPage(request, origin, site) ? null : Rejected;
+    }
+
+    private bool IsTrustedHost(HttpRequest request)
+    {
+        var host = request.Host.Host;
+        var peer = request.HttpContext.Connection.RemoteIpAddress;
+        return LocalClient.Matches(host, peer, request.Headers.ContainsKey) || listed.Any(HasHost);
+
+        bool HasHost(string origin) => Uri.TryCreate(origin, UriKind.Absolute, out var url)
+            && url.Host.Equals(host, StringComparison.OrdinalIgnoreCase);
     }
 
     private bool IsListed(string origin)
@@ -42,7 +53,7 @@ internal sealed class BrowserOriginCheck(IReadOnlyList<string> listed)
             : origin.Equals($"{request.Scheme}://{request.Host.ToUriComponent()}", StringComparison.OrdinalIgnoreCase));
 }
 
-/// <summary>Endpoint metadata for a POST request that changes nothing but usage records.</summary>
+/// <summary>Endpoint metadata for a request that reads no stored data, and changes only usage records.</summary>
 internal sealed record StatelessEndpoint;
 
 /// <summary>Extension methods for exempting endpoints from <see cref="BrowserOriginCheck"/>.</summary>

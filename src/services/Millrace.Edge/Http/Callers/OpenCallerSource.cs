@@ -5,7 +5,7 @@ using Millrace.Core.Identity;
 namespace Millrace.Edge.Http.Callers;
 
 /// <summary>
-/// Accepts requests without authentication, except changes by other websites, and trusts the tenant that the client
+/// Accepts requests without authentication, except those of other websites, and trusts the tenant that the client
 /// names. Use this only on a loopback address.
 /// </summary>
 internal sealed class OpenCallerSource(IOptions<OpenOptions> options, BrowserOriginCheck origins) : ICallerSource
@@ -14,7 +14,7 @@ internal sealed class OpenCallerSource(IOptions<OpenOptions> options, BrowserOri
     {
         var tenant = TenantHeader.Default;
         var problem = options.Value.HonoursTenantHeader ? TenantHeader.Read(context.Request, out tenant) : null;
-        if (BrowserOriginCheck.ChangesState(context)) problem ??= origins.Check(context.Request);
+        if (BrowserOriginCheck.UsesState(context)) problem ??= origins.Check(context.Request);
         return problem is null ? new(new Caller(tenant, null, KeyScopes.All, null, null)) : new(problem);
     }
 }

@@ -52,8 +52,9 @@ public static class ProblemKinds
         "The API key lacks the required scope", "Use an API key that has the required scope.");
 
     public static ProblemKind OriginNotAllowed { get; } = new(403, "origin-not-allowed",
-        "Pages of this origin cannot change data on a server without API keys",
-        "Add the page's origin to Pictures:AllowOrigins (* admits only loopback origins), or use a signed upload URL.");
+        "A server without API keys does not trust this page or host name",
+        "Call localhost without a proxy, or add the origin of the page and of the host name to Pictures:AllowOrigins "
+        + "(* admits only loopback origins).");
 
     public static ProblemKind TenantSuspended { get; } = new(403, "tenant-suspended",
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
