@@ -6,6 +6,9 @@ namespace Millrace.Management.Operators;
 internal sealed class OidcClaims(JsonElement claims)
 {
     private const int LengthMax = 128;
+    private const string GoogleIssuer = "https://accounts.google.com";
+
+    private static readonly string[] GmailDomains = ["gmail.com", "googlemail.com"];
 
     public string? Subject => GetText("sub");
 
@@ -20,7 +23,8 @@ internal sealed class OidcClaims(JsonElement claims)
         ];
         var (roles, groups) = (GetValues(options.RolesClaim), GetValues(options.GroupsClaim));
         return grants.Where(grant => Subject is not null && (roles.Contains(grant.Value)
-                || grant.Members.Groups.Any(groups.Contains) || grant.Members.Users.Any(IsUser)))
+                || grant.Members.Groups.Any(groups.Contains)
+                || grant.Members.Users.Any(user => IsUser(user, options))))
             .Select(grant => new Operator("oidc:" + Subject, grant.Role) { DisplayName = GetDisplayName() })
             .FirstOrDefault();
     }
@@ -29,13 +33,26 @@ internal sealed class OidcClaims(JsonElement claims)
     public bool Has(string path, string value) =>
         GetValues(path).Contains(value) || FindClaim(claims, path)?.GetRawText() == value;
 
+    /// <summary>
+    /// Returns whether the address is rejected because it belongs to a personal Google account. Google has verified
+    /// such an address only once, and its user may have lost it since.
+    /// </summary>
+    public bool HasUnmanagedGoogleAddress(OidcOptions options)
+    {
+        var isGoogle = options.Issuer.TrimEnd('/') == GoogleIssuer;
+        if (!isGoogle || options.AllowPersonalGoogleAccounts || GetText("hd") is not null) return false;
+        var domain = GetText("email")?.Split('@')[^1];
+        return domain is not null && !GmailDomains.Contains(domain, StringComparer.OrdinalIgnoreCase);
+    }
+
     private string? GetDisplayName() => GetText("name") ?? GetText("preferred_username") ?? GetText("email");
 
     // With many issuers, users can enter any address, so only a verified one identifies them.
-    private bool IsUser(string user)
+    private bool IsUser(string user, OidcOptions options)
     {
         if (user == Subject || user == GetText("oid")) return true;
         if (!user.Equals(GetText("email"), StringComparison.OrdinalIgnoreCase)) return false;
+        if (HasUnmanagedGoogleAddress(options)) return false;
         return bool.TryParse($"{FindClaim(claims, "email_verified")}", out var isVerified) && isVerified;
     }
 

@@ -54,6 +54,12 @@ public sealed record OidcOptions : IValidatableObject
     /// </summary>
     public IReadOnlyList<string> RequiredClaims { get; init; } = [];
 
+    /// <summary>
+    /// Whether a personal Google account is identified by an address outside gmail.com. Such an account keeps a company
+    /// address after its owner has left, so by default the token must have the <c>hd</c> claim. Default: false.
+    /// </summary>
+    public bool AllowPersonalGoogleAccounts { get; init; }
+
     /// <summary>Users and groups that have the viewer role without a role claim.</summary>
     public OidcMembers Viewers { get; init; } = new();
 

@@ -89,9 +89,15 @@ internal sealed partial class OidcTokenValidator : IDisposable
         var unmet = _options.RequiredClaims.Select(entry => entry.Split('=', 2))
             .GroupBy(pair => pair[0], pair => pair[1], StringComparer.Ordinal)
             .FirstOrDefault(claim => !claim.Any(value => token.Has(claim.Key, value) || user.Has(claim.Key, value)));
-        if (unmet is null) return user.ToOperator(_options);
-        LogRefused($"the claim '{unmet.Key}' does not match Management:Oidc:RequiredClaims");
-        return null;
+        if (unmet is not null)
+        {
+            LogRefused($"the claim '{unmet.Key}' does not match Management:Oidc:RequiredClaims");
+            return null;
+        }
+        var found = user.ToOperator(_options);
+        if (found is null && user.HasUnmanagedGoogleAddress(_options))
+            LogRefused("the Google account has no 'hd' claim; see Management:Oidc:AllowPersonalGoogleAccounts");
+        return found;
     }
 
     private static OidcClaims Parse(byte[] json) => new(JsonElement.Parse(json));
