@@ -14,7 +14,9 @@ public sealed class ProxyTests
     [InlineData("10.0.0.1", "", null)]
     public async Task ResponseUrls_FollowOnlyTrustedProxies(string trusted, string root, string? server)
     {
-        await using var service = await Service.StartAsync($$"""{ "Proxies": { "Trusted": ["{{trusted}}"] } }""");
+        await using var service = await Service.StartAsync($$"""
+            { "Proxies": { "Trusted": ["{{trusted}}"] }, "Pictures": { "AllowOrigins": ["https://pictures.example"] } }
+            """);
         var headers = service.Client.DefaultRequestHeaders;
         headers.Add("X-Forwarded-Proto", "https");
         headers.Add("X-Forwarded-Host", "pictures.example");

@@ -27,7 +27,7 @@ public sealed record TrashRestorationDto(
 
 public sealed record SkippedEntryDto(
     string Id,
-    [property: Description("The entry's path, or null if the key cannot read originals.")] string? Path,
+    [property: Description("The entry's path.")] string? Path,
     [property: Description(
         "The error code, such as precondition-failed if the path is in use. It is " + SkippedEntryDto.Evicted
         + " if the file was removed early, before the server was upgraded.")]

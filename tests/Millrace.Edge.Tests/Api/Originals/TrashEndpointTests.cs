@@ -176,7 +176,8 @@ public sealed class TrashEndpointTests
 
     [Theory]
     [InlineData(KeyScopes.OriginalsRead, "trash")]
-    [InlineData(KeyScopes.OriginalsWrite, "restore restore-prefix")]
+    [InlineData(KeyScopes.OriginalsWrite, "")]
+    [InlineData(KeyScopes.OriginalsRead | KeyScopes.OriginalsWrite, "trash restore restore-prefix")]
     [InlineData(KeyScopes.OriginalsDelete, "empty-trash configure-trash")]
     public async Task Key_NeedsTheScopeOfTheEffect(KeyScopes scopes, string expected)
     {
@@ -192,22 +193,6 @@ public sealed class TrashEndpointTests
         }
 
         Assert.Equal(expected, string.Join(' ', allowed));
-    }
-
-    [Fact]
-    public async Task Key_WithoutTheReadScope_LearnsNoPathAndCannotRestoreElsewhere()
-    {
-        var feed = CreateFeed();
-        feed.Put(Accounts.Key(KeyServer.Own, KeyServer.Tenant) with { Scopes = KeyScopes.OriginalsWrite });
-        await using var server = await StartAsync(feed);
-        await server.PutAsync("private", 1);
-        await server.PutAsync("private", 2);
-
-        var reply = await PostAsync(server, "restore-prefix", new { });
-        var id = reply.Json().GetProperty("skipped")[0].GetProperty("id").GetString();
-
-        Assert.DoesNotContain("private", reply.Text, StringComparison.Ordinal);
-        Assert.Equal(403, (await PostAsync(server, "restore", new { id, path = "public" })).Status);
     }
 
     private static Task<ImageReply> PostAsync(OriginalsServer server, string action, object body) =>

@@ -23,11 +23,17 @@ internal sealed class RestoreEndpoint(
     // Each write needs space for a second copy of its file.
     private static readonly ParallelOptions OneWrite = new() { MaxDegreeOfParallelism = 1 };
 
-    public Task RestoreAsync(HttpContext context) =>
-        actions.HandleAsync<RestoreOriginalRequest>(context, RestoreOneAsync);
+    public Task RestoreAsync(HttpContext context) => HandleAsync<RestoreOriginalRequest>(context, RestoreOneAsync);
 
     public Task RestorePrefixAsync(HttpContext context) =>
-        actions.HandleAsync<RestoreOriginalsRequest>(context, RestorePageAsync);
+        HandleAsync<RestoreOriginalsRequest>(context, RestorePageAsync);
+
+    // Without the read scope, a key could publish a deleted image again, and read it through an unsigned URL.
+    private Task HandleAsync<TRequest>(HttpContext context, Func<HttpContext, TRequest, Task<Problem?>> restore)
+        where TRequest : ActionRequest =>
+        CallerGate.Check(context, KeyScopes.OriginalsRead) is { } forbidden
+            ? ProblemWriter.WriteAsync(context, forbidden)
+            : actions.HandleAsync(context, restore);
 
     private async Task<Problem?> RestoreOneAsync(HttpContext context, RestoreOriginalRequest request)
     {
@@ -35,11 +41,7 @@ internal sealed class RestoreEndpoint(
         var library = libraries.Select(caller);
         var page = await library.Trash.ListAsync(caller.Tenant, new() { Id = request.Id }, aborted);
         if (page.Entries is not [var entry]) return await RepeatAsync(context, library, caller.Tenant, request);
-
-        // Without the read scope, a key could restore a private image to a path that is served without signatures.
         var path = request.Path ?? entry.Original.Path;
-        if (path != entry.Original.Path && CallerGate.Check(context, KeyScopes.OriginalsRead) is { } forbidden)
-            return forbidden;
         using var admitted = gate.Enter(
             caller, Lane.Bulk, entry.Original.Bytes, AdmissionGate.UnlimitedWait, out var refusal);
         if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
@@ -77,8 +79,6 @@ internal sealed class RestoreEndpoint(
         var skipped = entries.Zip(problems).Where(each => each.Second is not null)
             .Select(each => new SkippedEntryDto(each.First.Id, each.First.Original.Path, each.Second!.Kind.Code))
             .Concat(await FindMissingAsync(caller, query, page, aborted));
-        if (CallerGate.Check(context, KeyScopes.OriginalsRead) is not null)
-            skipped = skipped.Select(entry => entry with { Path = null });
         await ApiJson.SendAsync(context, new TrashRestorationDto(restored, [.. skipped], page.Next));
         return null;
     }
@@ -123,7 +123,7 @@ internal sealed class RestoreEndpoint(
 
 internal sealed record RestoreOriginalRequest([property: Description("The ID of the entry.")] string Id) : ActionRequest
 {
-    [Description("The path to restore to. Another path than the entry's needs the read scope too.")]
+    [Description("The path to restore to. Default: the entry's path.")]
     public string? Path { get; init; }
 
     [Description("Whether another file at that path may be replaced. Default: false.")]
