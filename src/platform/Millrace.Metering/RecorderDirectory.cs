@@ -25,7 +25,7 @@ internal sealed class RecorderDirectory : IDisposable
         var lockPath = Path.Combine(path, LockName);
         try
         {
-            Directory.CreateDirectory(path);
+            PrivateDirectory.Create(path);
             return new RecorderDirectory(
                 path, new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         }

@@ -1,3 +1,4 @@
+using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 
@@ -120,6 +121,9 @@ public sealed class OriginalSweep
             .Where(key => OriginalKeys.ParseNumber(key) <= commit.Number);
         await DeleteAsync(
             contents.Concat(nodes).Concat(markers).Concat(announced.ToAsyncEnumerable()), cancellationToken);
+        string[] prefixes =
+            [OriginalKeys.GetPrefix(tenant), JobKeys.GetJobsPrefix(tenant), JobKeys.GetUploadsPrefix(tenant)];
+        foreach (var prefix in prefixes) await _store.DeleteUnlistedAsync(prefix, cancellationToken);
         await _store.PutAsync(OriginalKeys.Erasure(tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
     }
 

@@ -4,31 +4,52 @@ namespace Millrace.Originals;
 
 /// <summary>
 /// Moves originals and their trash from a store that no server reads to the store that is in use. A file is deleted
-/// only after its copy has been read back, so a transfer can be interrupted and repeated. Methods throw
+/// only after a copy has been read back, so a transfer can be interrupted and repeated. Methods throw
 /// <see cref="ObjectStoreException"/> if a store is unavailable or full. Thread-safe.
 /// </summary>
 public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary target)
 {
     private static readonly WriteConditions IfAbsent = new() { IfNoneMatch = [WriteConditions.Any] };
 
+    private readonly TransferHistory _history = new(target);
+    private int _outdated;
+
+    /// <summary>The number of files that were not copied, because the target has deleted or replaced them.</summary>
+    public int Outdated => _outdated;
+
     /// <summary>Moves one original. Returns the reason why it remains in the source, or null.</summary>
-    public Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
-        MoveAsync(
-            tenant, original, content => CopyAsync(tenant, original, content, cancellationToken),
-            () => source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken),
+    public async Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    {
+        if (await IsOutdatedAsync(tenant, original, cancellationToken)) return await DropAsync(DeleteAsync);
+        return await MoveAsync(
+            tenant, original, content => CopyAsync(tenant, original, content, cancellationToken), DeleteAsync,
             cancellationToken);
 
+        Task DeleteAsync() =>
+            source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken);
+    }
+
     /// <summary>Moves one entry of the trash. Returns the reason why it remains in the source, or null.</summary>
-    public Task<string?> MoveAsync(string tenant, TrashedOriginal entry, CancellationToken cancellationToken) =>
-        MoveAsync(
-            tenant, entry.Original,
-            async content =>
-            {
-                await target.Trash.ImportAsync(tenant, entry, content);
-                var page = await target.Trash.ListAsync(tenant, new() { Id = entry.Id }, cancellationToken);
-                return page.Entries is [var copy] ? copy.Original : null;
-            },
-            () => source.Trash.RemoveAsync(tenant, [entry.Id], null), cancellationToken);
+    public async Task<string?> MoveAsync(string tenant, TrashedOriginal entry, CancellationToken cancellationToken)
+    {
+        var wasMoved = await _history.IsRecordedAsync(tenant, entry.Original, cancellationToken);
+        if (wasMoved && await FindCopyAsync() is null) return await DropAsync(DeleteAsync);
+        return await MoveAsync(tenant, entry.Original, ImportAsync, DeleteAsync, cancellationToken);
+
+        async Task<StoredOriginal?> ImportAsync(byte[] content)
+        {
+            await target.Trash.ImportAsync(tenant, entry, content);
+            return await FindCopyAsync();
+        }
+
+        async Task<StoredOriginal?> FindCopyAsync()
+        {
+            var page = await target.Trash.ListAsync(tenant, new() { Id = entry.Id }, cancellationToken);
+            return page.Entries is [var copy] ? copy.Original : null;
+        }
+
+        Task DeleteAsync() => source.Trash.RemoveAsync(tenant, [entry.Id], null);
+    }
 
     /// <summary>
     /// Copies the allowance of the trash, and its period unless the tenant has changed that in the target. Call this
@@ -42,6 +63,23 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             await target.Trash.SetKeepAsync(tenant, from.Keep);
         var peak = await source.Trash.ReadPeakAsync(tenant, cancellationToken);
         await target.Trash.ImportPeakAsync(tenant, peak, cancellationToken);
+    }
+
+    private async Task<bool> IsOutdatedAsync(
+        string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    {
+        var wasMoved = await _history.IsRecordedAsync(tenant, original, cancellationToken)
+            || await _history.HasTrashedCopyAsync(tenant, original, cancellationToken);
+        if (!wasMoved) return false;
+        var current = await target.FindAsync(tenant, original.Path, cancellationToken);
+        return current?.Sha256 != original.Sha256;
+    }
+
+    private async Task<string?> DropAsync(Func<Task> delete)
+    {
+        await delete();
+        Interlocked.Increment(ref _outdated);
+        return null;
     }
 
     private async Task<StoredOriginal?> CopyAsync(
@@ -80,6 +118,7 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
         {
             return exception.Message;
         }
+        await _history.RecordAsync(tenant, original, cancellationToken);
         await delete();
         return null;
     }

@@ -47,6 +47,9 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
         },
         _ => StorageOutcome.Done);
 
+    public Task DeleteUnlistedAsync(string prefix, CancellationToken cancellationToken) =>
+        store.DeleteUnlistedAsync(prefix, cancellationToken);
+
     public Task CompactAsync(CancellationToken cancellationToken) => store.CompactAsync(cancellationToken);
 
     private static string GetOutcome(bool isThere) => isThere ? StorageOutcome.Done : StorageOutcome.Absent;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Millrace.Core.Directories;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Billing;
 
@@ -31,7 +32,8 @@ internal sealed class RunDirectory : IDisposable
     public static RunDirectory Acquire(BillingOptions options)
     {
         WriteAccess.Require("Billing:WorkFolder", options.WorkFolder!);
-        var root = Directory.CreateDirectory(options.WorkFolder!).FullName;
+        var root = Path.GetFullPath(options.WorkFolder!);
+        PrivateDirectory.Create(root);
         foreach (var existing in Directory.EnumerateDirectories(root, Prefix + "*"))
         {
             if (TryLock(existing) is { } free) return new(free, options with { RunFolder = existing });

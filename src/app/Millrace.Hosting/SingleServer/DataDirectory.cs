@@ -68,6 +68,7 @@ internal sealed class DataDirectory : IDisposable
         var opened = AcquireLock(folder);
         try
         {
+            opened.KeepOthersOut();
             opened.RemoveUrls();
             opened.EnsureGitIgnore();
             opened.EnsureSecret();
@@ -138,6 +139,13 @@ internal sealed class DataDirectory : IDisposable
     {
         if (Directory.Exists(_path)) RemoveUrls();
         _lock.Dispose();
+    }
+
+    private void KeepOthersOut()
+    {
+        if (PrivateDirectory.Create(_path)) return;
+        string[] parts = [QueuePath, ImageCachePath, LedgerPath, ManagementPath, UsagePath, ResponseCountsPath];
+        foreach (var part in parts) PrivateDirectory.Create(part);
     }
 
     // Commands send the operator secret to these URLs, so they must not outlast their listeners.

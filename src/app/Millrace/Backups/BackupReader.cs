@@ -8,6 +8,10 @@ namespace Millrace.Backups;
 /// <summary>Restores a backup.</summary>
 internal static class BackupReader
 {
+    private const string RevocationWarning =
+        "\nKeys, tokens, signing pairs and tenants that were deleted or revoked after the backup work again. Review "
+        + "them, for example with 'millrace keys list', before the server accepts traffic.";
+
     /// <summary>Leaves out damaged image files, and restores nothing if any other file is damaged.</summary>
     public static async Task<BackupResult> RestoreAsync(string backup, string data, CancellationToken cancellationToken)
     {
@@ -30,11 +34,11 @@ internal static class BackupReader
             : await FindDamageAsync(Path.Combine(backup, database), hashes, omitted, cancellationToken);
         target.Complete();
         var count = hashes.Count - omitted.Count;
-        return new(
-            damage.Count == 0
-                ? $"Restored and verified {count} files in '{data}'."
-                : $"Restored {count} files in '{data}', but the backup has damage.",
-            damage);
+        var summary = damage.Count == 0
+            ? $"Restored and verified {count} files in '{data}'."
+            : $"Restored {count} files in '{data}', but the backup has damage.";
+        if (FindName(hashes, DataSnapshot.Management) is not null) summary += RevocationWarning;
+        return new(summary, damage);
     }
 
     private static bool IsIntact(string backup, string name, string hash)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Hosting.SingleServer;
+using Millrace.Primitives.Files;
 using static Millrace.Backups.BackupDirectory;
 
 namespace Millrace.Backups;
@@ -98,7 +99,7 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
             throw new IOException($"'{backup}' contains other files. Use an empty directory or an earlier backup.");
         if (Path.GetRelativePath(data, backup).Split('/')[0] != "..")
             Console.Error.WriteLine("millrace: warning: the backup is inside the data directory. Use another disk.");
-        Directory.CreateDirectory(backup);
+        PrivateDirectory.Create(backup);
         return new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
     }
 

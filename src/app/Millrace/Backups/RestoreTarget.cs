@@ -30,6 +30,7 @@ internal sealed class RestoreTarget : IDisposable
             throw new IOException(
                 $"--data: '{data}' is not empty: it has '{other}'. Stop its server and move its contents away.");
         }
+        PrivateDirectory.Create(data);
         var target = new RestoreTarget(data, new(marker, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         DiskFlush.FlushDirectory(data);
         return target;

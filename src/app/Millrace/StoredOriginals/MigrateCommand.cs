@@ -104,21 +104,23 @@ internal static class MigrateCommand
         return counts;
     }
 
-    private static Task<int> MoveAsync(
+    private static async Task<int> MoveAsync(
         List<(OriginalLibrary Library, string Tenant)> owners, OriginalLibrary target, int total, int concurrency,
         CancellationToken cancel)
     {
         var report = new Report(TimeProvider.System, total, "moved") { IsTransfer = true };
+        var transfers = owners.Select(owner => owner.Library).Distinct()
+            .ToDictionary(library => library, library => new OriginalTransfer(library, target));
         var items = owners.ToAsyncEnumerable().SelectMany(owner =>
         {
-            var (tenant, transfer) = (owner.Tenant, new OriginalTransfer(owner.Library, target));
+            var (tenant, transfer) = (owner.Tenant, transfers[owner.Library]);
             var live = owner.Library.ListAllAsync(tenant, cancel).Select(original => new Item(
                 $"{tenant}: {original.Path}", original.Bytes, token => transfer.MoveAsync(tenant, original, token)));
             return live.Concat(owner.Library.Trash.ListAllAsync(tenant, cancel).Select(entry => new Item(
                 $"{tenant}: {entry.Original.Path} (in the trash)", entry.Original.Bytes,
                 token => transfer.MoveAsync(tenant, entry, token))));
         });
-        return new BulkRun(report, concurrency, "the stores", TimeSpan.Zero).RunAsync(
+        var result = await new BulkRun(report, concurrency, "the stores", TimeSpan.Zero).RunAsync(
             items, item => item.Name,
             async (item, stopped) =>
             {
@@ -126,6 +128,13 @@ internal static class MigrateCommand
                 report.AddSuccess(item.Bytes, 0);
             },
             cancel);
+        if (transfers.Values.Sum(transfer => transfer.Outdated) is > 0 and var outdated)
+        {
+            Console.Out.WriteLine(
+                $"{outdated} of the files were not copied, because the bucket has had them, and they were deleted or "
+                + "replaced there.");
+        }
+        return result;
     }
 
     private static WebApplicationBuilder Compose(FileInfo? settings, DirectoryInfo? data)

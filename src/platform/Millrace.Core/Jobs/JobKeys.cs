@@ -123,7 +123,9 @@ public static class JobKeys
 
     /// <summary>Returns the key of a source image that is uploaded before its job is submitted.</summary>
     public static ObjectKey Upload(string tenant, Guid id) =>
-        ObjectKey.Parse($"{Uploads}{EncodeTenant(tenant)}/{EncodeId(id)}");
+        ObjectKey.Parse(GetUploadsPrefix(tenant) + EncodeId(id));
+
+    public static string GetUploadsPrefix(string tenant) => $"{Uploads}{EncodeTenant(tenant)}/";
 
     /// <summary>Returns the key prefix of the objects that a tenant may reference as <c>s3://bucket/…</c>.</summary>
     public static string GetSourcesPrefix(string tenant) => $"{Sources}{EncodeTenant(tenant)}/";

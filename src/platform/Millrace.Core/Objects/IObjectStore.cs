@@ -50,6 +50,10 @@ public interface IObjectStore
     /// <summary>Deletes an object. Succeeds even if the object does not exist.</summary>
     Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken);
 
+    /// <summary>Deletes the files on a local disk that were written for a prefix, but are no longer listed.</summary>
+    /// <param name="prefix">Two segments of a key, each with its slash, such as <c>originals/TENANT/</c>.</param>
+    Task DeleteUnlistedAsync(string prefix, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Removes the remains of deleted objects from a local disk, unless a backup is reading them.</summary>
     Task CompactAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

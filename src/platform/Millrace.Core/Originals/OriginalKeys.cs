@@ -12,6 +12,8 @@ namespace Millrace.Core.Originals;
 /// the trash, or the history of stored bytes.</item>
 /// <item><c>originals/{tenant}/contents/{version}</c>: an uploaded file.</item>
 /// <item><c>originals/{tenant}/collected</c>: the number of the last commit whose garbage has been deleted.</item>
+/// <item><c>originals/{tenant}/transfers/{version}</c>: an empty object for each file that was moved here, with the
+/// version that the file had in the previous store.</item>
 /// <item><c>original-changes/{ID}.{tenant}</c>: announces a write to the sweep, and contains the path.</item>
 /// <item><c>original-trash/{tenant}/{name}~{time}</c>: an empty object for each state of a trash, with the Unix
 /// time in milliseconds at which its first file expires, or 0.</item>
@@ -47,6 +49,9 @@ public static class OriginalKeys
 
     public static ObjectKey Content(string tenant, Guid version) =>
         ObjectKey.Parse($"{GetContentsPrefix(tenant)}{version:N}");
+
+    public static ObjectKey Transfer(string tenant, Guid version) =>
+        ObjectKey.Parse($"{GetPrefix(tenant)}transfers/{version:N}");
 
     public static ObjectKey Collected(string tenant) => ObjectKey.Parse(GetPrefix(tenant) + "collected");
 
@@ -86,5 +91,5 @@ public static class OriginalKeys
     /// <summary>Returns the last segment of a key.</summary>
     public static string GetName(ObjectKey key) => key.ToString()[(key.ToString().LastIndexOf('/') + 1)..];
 
-    private static string GetPrefix(string tenant) => $"originals/{JobKeys.EncodeTenant(tenant)}/";
+    public static string GetPrefix(string tenant) => $"originals/{JobKeys.EncodeTenant(tenant)}/";
 }

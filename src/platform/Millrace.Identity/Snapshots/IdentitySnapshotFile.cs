@@ -32,7 +32,7 @@ internal sealed class IdentitySnapshotFile(string folder)
     /// <exception cref="IOException">The write failed. The existing file is unchanged.</exception>
     public async Task WriteAsync(IdentityTable table, DateTimeOffset heardAt, CancellationToken cancellationToken)
     {
-        Directory.CreateDirectory(folder);
+        PrivateDirectory.Create(folder);
         await ReplaceAsync(SnapshotPath, async stream =>
         {
             using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

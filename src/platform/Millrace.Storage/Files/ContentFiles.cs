@@ -44,10 +44,7 @@ internal sealed class ContentFiles : IDisposable
     {
         _store = Path.GetFullPath(path);
         _path = Path.Combine(_store, RootName);
-
-        // The store supports only Linux. This check satisfies the platform compatibility analyzer.
-        if (!OperatingSystem.IsWindows())
-            Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        PrivateDirectory.Create(path);
         for (var parent = Directory.GetParent(Path.GetFullPath(path)); parent is not null; parent = parent.Parent)
         {
             using var above = OpenPath(parent.FullName);
@@ -132,6 +129,14 @@ internal sealed class ContentFiles : IDisposable
         if (!File.Exists(Path.Combine(_store, AsideName, id))) return;
         using var aside = OpenAside();
         _ = TryMove(id, aside, GetDirectory(id));
+    }
+
+    /// <summary>Deletes a file from the set-aside directory, if it is there.</summary>
+    public void RemoveAside(string id)
+    {
+        using var aside = OpenAside();
+        if (Posix.Remove(aside, id, 0) != 0 && !IsNoEntry)
+            throw DiskFailure.FromLastError($"remove '{id}' from '{AsideName}'");
     }
 
     /// <summary>Lists the files in a store's set-aside directory.</summary>

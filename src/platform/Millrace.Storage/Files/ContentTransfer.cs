@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Millrace.Storage.Files;
 
 /// <summary>Copies object content from streams to files.</summary>
-internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, DiskSpaceGuard room, Func<Guid> newId)
+internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, DiskSpaceGuard room)
 {
     private const int BufferBytes = 512 * 1024;
 
@@ -23,17 +23,17 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
     /// <returns>
     /// The durable file, which no row references yet. The file is protected from orphan cleanup until it is disposed.
     /// </returns>
-    public Task<WrittenFile> WriteAsync(Stream content, long length, CancellationToken cancellationToken) =>
+    public Task<WrittenFile> WriteAsync(string id, Stream content, long length, CancellationToken cancellationToken) =>
         length <= BufferBytes
-            ? WriteSmallAsync(content, (int)length, cancellationToken)
-            : WriteChunkedAsync(content, length, cancellationToken);
+            ? WriteSmallAsync(id, content, (int)length, cancellationToken)
+            : WriteChunkedAsync(id, content, length, cancellationToken);
 
     // Creates, writes and flushes the file in one dispatch to the disk threads instead of three.
-    private async Task<WrittenFile> WriteSmallAsync(Stream content, int length, CancellationToken cancellationToken)
+    private async Task<WrittenFile> WriteSmallAsync(
+        string id, Stream content, int length, CancellationToken cancellationToken)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(length);
         await ReadAsync(content, buffer.AsMemory(0, length), cancellationToken);
-        var id = NewId();
         var written = await disk.RunAsync(
             () =>
             {
@@ -56,9 +56,9 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         return written;
     }
 
-    private async Task<WrittenFile> WriteChunkedAsync(Stream content, long length, CancellationToken cancellationToken)
+    private async Task<WrittenFile> WriteChunkedAsync(
+        string id, Stream content, long length, CancellationToken cancellationToken)
     {
-        var id = NewId();
         var file = await disk.RunAsync(() => CreateFile(id, length), cancellationToken);
         try
         {
@@ -110,8 +110,6 @@ internal sealed class ContentTransfer(ContentFiles files, DiskThreads disk, Disk
         file.Dispose();
         files.Remove(id);
     }
-
-    private string NewId() => newId().ToString("N");
 
     private static EndOfStreamException CreateTooShortException(long read, long length) =>
         new($"The content ended after {read} of {length} bytes.");

@@ -25,6 +25,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     private readonly FileObjectStoreOptions _options;
     private readonly TimeProvider _time;
+    private readonly Func<Guid> _newId;
     private readonly DateTimeOffset _openedAt;
     private readonly DiskThreads _disk;
     private readonly DiskSpaceGuard _space;
@@ -38,6 +39,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     public FileObjectStore(IOptions<FileObjectStoreOptions> options, TimeProvider time, Func<Guid> newId)
     {
         (_options, _time, _openedAt) = (options.Value, time, time.GetUtcNow());
+        _newId = newId;
         WriteAccess.Require("Storage:Files:Folder", _options.Folder);
         ThrowIfLegacyLayout(_options.Folder);
         ThrowIfDatabaseIsLost(_options);
@@ -45,7 +47,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         _space = new DiskSpaceGuard(_options);
         _database = new ObjectDatabase(Path.Combine(Path.GetFullPath(_options.Folder), DatabaseName), _options.Timeout);
         _disk = new DiskThreads(_options, time);
-        _transfer = new ContentTransfer(_files, _disk, _space, newId);
+        _transfer = new ContentTransfer(_files, _disk, _space);
         _writer = new ObjectWriter(_database, _database.Open(), _space, _options, time);
     }
 
@@ -78,7 +80,8 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             await ContentTransfer.ReadAsync(content, bytes, cancellationToken);
             return await PutAsync(new ObjectRow(CreateHead(key, length), null, bytes), mode, cancellationToken);
         }
-        using var file = await _transfer.WriteAsync(content, length, cancellationToken);
+        var id = ContentIds.Create(_newId(), key.ToString());
+        using var file = await _transfer.WriteAsync(id, content, length, cancellationToken);
         var outcome = await PutAsync(new ObjectRow(CreateHead(key, length), file.Id, null), mode, cancellationToken);
         if (outcome == PutOutcome.Stored) _files.MarkCommitted(file.Id);
         return outcome;
@@ -123,6 +126,12 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         await DeleteFileAsync(file);
     }
 
+    public async Task DeleteUnlistedAsync(string prefix, CancellationToken cancellationToken)
+    {
+        var owned = (await ListAsideAsync(cancellationToken)).Where(id => ContentIds.BelongsTo(id, prefix));
+        foreach (var ids in owned.Chunk(PageObjects)) await _disk.RunAsync(() => RemoveAside(ids), cancellationToken);
+    }
+
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         bool hasMore;
@@ -142,8 +151,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     /// <summary>Removes the files that have no row, and returns the set-aside files that have one again.</summary>
     internal async Task<OrphanCounts> SweepAsync(CancellationToken cancellationToken)
     {
-        var aside = await _disk.RunAsync(
-            () => ContentFiles.ListAside(_options.Folder).Select(file => file.Name).ToList(), cancellationToken);
+        var aside = await ListAsideAsync(cancellationToken);
         foreach (var ids in aside.Chunk(PageObjects)) await _disk.RunAsync(() => BringBack(ids), cancellationToken);
         var counts = default(OrphanCounts);
         for (var folder = 0; folder < ContentFiles.DirectoryCount; folder++)
@@ -184,6 +192,16 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         return _database.Read(table => old.FindAll(id => !table.HasFile(id))).Aggregate(
             default(OrphanCounts),
             (sum, id) => sum.Add(_files.RemoveOrphan(id, file => _database.Read(table => table.HasFile(file)))));
+    }
+
+    private Task<List<string>> ListAsideAsync(CancellationToken cancellationToken) => _disk.RunAsync(
+        () => ContentFiles.ListAside(_options.Folder).Select(file => file.Name).ToList(), cancellationToken);
+
+    private int RemoveAside(string[] ids)
+    {
+        var unlisted = _database.Read(table => Array.FindAll(ids, id => !table.HasFile(id)));
+        Array.ForEach(unlisted, _files.RemoveAside);
+        return unlisted.Length;
     }
 
     private int BringBack(string[] ids)

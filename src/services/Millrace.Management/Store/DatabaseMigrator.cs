@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Directories;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Management.Store;
 
@@ -72,11 +73,21 @@ internal sealed partial class DatabaseMigrator(
             throw new ManagementStoreException($"Management:Store:File: {error}");
         Directory.CreateDirectory(folder);
         await using var held = await AcquireLockAsync(database.Options.File + ".lock", cancellationToken);
+        KeepOthersOut(database.Options.File);
         // In WAL mode, readers and the writer do not block each other. The setting persists in the file.
         await db.Database.ExecuteSqlRawAsync("PRAGMA journal_mode = WAL", cancellationToken);
         if (await HasLockTableAsync(db, cancellationToken))
             await db.Database.ExecuteSqlRawAsync(ClearMigrationLockSql, cancellationToken);
         await MigrateAsync(db, cancellationToken);
+    }
+
+    // The directory can have other uses, so the file itself is restricted. SQLite gives its log the same mode.
+    private static void KeepOthersOut(string file)
+    {
+        if (OperatingSystem.IsWindows()) return;
+        if (!File.Exists(file)) AtomicFile.Write(file, [], Durability.None, AtomicFile.OwnerOnly);
+        if (File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead))
+            File.SetUnixFileMode(file, AtomicFile.OwnerOnly);
     }
 
     // The advisory lock is scoped to a transaction, because a connection pooler can keep a session and its locks alive.

@@ -72,7 +72,7 @@ internal sealed class CacheDirectory
     private bool TryMakeRoom(long bytes)
     {
         DeleteObsolete();
-        Directory.CreateDirectory(_path);
+        PrivateDirectory.Create(_path);
         var available = Index.Bytes + new DriveInfo(_path).AvailableFreeSpace - _options.FreeBytesMin;
         var limit = Math.Min(_options.BytesMax, available) - bytes;
         IsLimitedByMemory |= Index.MemoryBytes > IndexBytesMax;
@@ -96,13 +96,14 @@ internal sealed class CacheDirectory
             // .NET reports EFBIG as an ArgumentOutOfRangeException.
             throw new IOException("The file exceeds the size limit of the file system or the process.", exception);
         }
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        PrivateDirectory.Create(Path.GetDirectoryName(path)!);
         draft.Publish(path, Durability.None);
     }
 
     private void Load()
     {
-        var root = Directory.CreateDirectory(_path);
+        PrivateDirectory.Create(_path);
+        var root = new DirectoryInfo(_path);
         // Other directories, such as lost+found, belong to someone else and may be unreadable.
         var own = root.EnumerateDirectories().Where(each => each.Name.Length == 2 && each.Name.All(Uri.IsHexDigit));
         foreach (var file in own.Append(root).SelectMany(directory => directory.EnumerateFiles()))
