@@ -12,6 +12,9 @@ public enum SandboxRequirement
 
     /// <summary>The service starts and logs a warning that lists the missing features.</summary>
     BestEffort,
+
+    /// <summary>The service fails to start without the system call filter, and warns about other features.</summary>
+    FilterRequired,
 }
 
 /// <summary>
@@ -143,8 +146,9 @@ public sealed record KernelPoolOptions
 
     /// <summary>
     /// Behavior when the kernel sandbox is incomplete. With <c>Required</c>, the service fails to start. With
-    /// <c>BestEffort</c>, it starts and logs a warning. <c>--sandbox best-effort</c> overrides this setting, but
-    /// <c>--sandbox required</c> does not. Default: <c>Required</c>.
+    /// <c>BestEffort</c>, it starts and logs a warning. With <c>FilterRequired</c>, it fails only without the system
+    /// call filter. <c>--sandbox best-effort</c> overrides this setting, but <c>--sandbox required</c> does not.
+    /// Default: <c>Required</c>.
     /// </summary>
     public SandboxRequirement Sandbox { get; init; }
 

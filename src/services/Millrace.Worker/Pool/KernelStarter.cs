@@ -71,7 +71,7 @@ internal sealed partial class KernelStarter(
     private async Task HandleIncompleteSandboxAsync(KernelProcess kernel, IReadOnlyList<string> missing)
     {
         var list = string.Join("; ", missing);
-        if (options.Sandbox == SandboxRequirement.BestEffort)
+        if (IsTolerated(missing))
         {
             if (Interlocked.Exchange(ref _hasLoggedIncomplete, 1) == 0) LogSandboxIncomplete(list);
             return;
@@ -79,8 +79,16 @@ internal sealed partial class KernelStarter(
         await kernel.EndAsync();
         throw new KernelStartException(
             $"The kernel sandbox is incomplete on this machine: {list}. Fix the problem or, if you process only "
-            + "trusted images, start with --sandbox=best-effort.");
+            + "trusted images, start with --sandbox=best-effort or set Worker__Pool__Sandbox=BestEffort.");
     }
+
+    // Both the kernel and the verifier begin each report about the system call filter with its name.
+    private bool IsTolerated(IReadOnlyList<string> missing) => options.Sandbox switch
+    {
+        SandboxRequirement.BestEffort => true,
+        SandboxRequirement.FilterRequired => !missing.Any(text => text.StartsWith("seccomp", StringComparison.Ordinal)),
+        _ => false,
+    };
 
     [LoggerMessage(2003, LogLevel.Warning, "Kernels are running with an incomplete sandbox (best-effort): {Missing}")]
     private partial void LogSandboxIncomplete(string missing);
