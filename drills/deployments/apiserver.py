@@ -9,7 +9,7 @@ from typing import Any
 
 from . import manual
 from .model import eventually, run
-from .runtime import SUBNET, Runtime
+from .runtime import PROXIES, SUBNET, Runtime
 
 
 def apply_manifests(
@@ -24,13 +24,14 @@ def apply_manifests(
             environment=environment)
         for mode in ("single", "region"):
             run("bash", "-eo", "pipefail", "-c", f"""
-                helm template millrace packaging/helm/millrace --set mode={mode},ingress.host=images.test |
+                helm template millrace packaging/helm/millrace --set mode={mode},ingress.host=images.test \
+                    --set 'settings.Proxies.Trusted={{{PROXIES}}}' |
                 kubectl apply --dry-run=server --validate=strict --warnings-as-errors -f -""", environment=environment)
         token = ""
         if credentials:
             variables = {**environment, **credentials}
             token = manual.run_block("kubectl create secret", variables, then='echo "$MILLRACE_TOKEN"').split()[-1]
-        manual.run_block(marker, environment, then=then)
+        manual.run_block(marker, {**environment, "PROXIES": PROXIES}, then=then)
         kinds = "deployments,statefulsets,services,networkpolicies,ingresses,configmaps,secrets"
         return json.loads(run("kubectl", "get", kinds, "-o", "json", environment=environment))["items"], token
 

@@ -8,12 +8,13 @@ from pathlib import Path
 
 from .apiserver import start_server
 from .kubernetes import Json
-from .model import ROOT, require, run
+from .model import ROOT, CheckError, require, run
 from .runtime import Runtime
 
 CHART = "packaging/helm/millrace"
 RELEASE_0_4 = "c3ffbf79"
 HOSTS = {"host": "images.test", "accountHost": "account.test"}
+TRUST: Json = {"settings": {"Proxies": {"Trusted": ["10.42.7.0/24"]}}}
 PLACEMENT: Json = {
     "nodeSelector": {"pool": "images"}, "priorityClassName": "high",
     "tolerations": [{"key": "spot", "operator": "Exists"}],
@@ -57,6 +58,8 @@ def helm_values(runtime: Runtime) -> Iterator[str]:
         check_empty_storage(helm)
         yield "HTTPRoutes replace the Ingress, with the same paths and Services"
         check_routes(helm)
+        yield "a host name needs a list of proxies that is neither empty nor all private addresses"
+        check_proxies(helm)
 
 
 def require_equal(actual: object, expected: object) -> None:
@@ -73,7 +76,7 @@ def check_upgrade(helm: Helm, mode: str, option: str) -> None:
     release, values = mode + option, {"mode": mode, "serviceAccountName": "iam", "ingress": {"host": "images.test"}}
     helm.apply(release, values, chart=helm.directory / CHART)
     before = helm.get(release)
-    helm.apply(release, values, option)
+    helm.apply(release, {**values, **TRUST}, option)
     after = helm.get(release)
     require_equal(len(after), 5 if mode == "region" else 1)
     for name, workload in after.items():
@@ -144,11 +147,21 @@ def check_empty_storage(helm: Helm) -> None:
     require("no storage" in notes, f"No warning mentions the storage: {notes}")
 
 
+def check_proxies(helm: Helm) -> None:
+    for trusted in ([], ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"]):
+        try:
+            helm.apply("proxies", {"ingress": {"host": "images.test"}, "settings": {"Proxies": {"Trusted": trusted}}})
+        except CheckError as error:
+            require("settings.Proxies.Trusted" in str(error), f"The error does not name the value: {error}")
+        else:
+            raise CheckError(f"The chart accepts the proxies {trusted}")
+
+
 def check_routes(helm: Helm) -> None:
     definition = Path(__file__).with_name("httproute-definition.yaml")
     run("kubectl", "create", "-f", definition, environment=helm.environment)
     run("kubectl", "wait", "--for=condition=Established", "-f", definition, environment=helm.environment)
-    helm.apply("routes", {"mode": "region", "ingress": HOSTS})
+    helm.apply("routes", {"mode": "region", "ingress": HOSTS, **TRUST})
     ports = {name: service["spec"]["ports"][0]["port"] for name, service in helm.get("routes", "services").items()}
     expected = [
         ([rule["host"]], path["path"], name, ports[name])

@@ -68,13 +68,22 @@ class Project:
             name=name,
             host=service.get("network_mode", "").removeprefix("service:") or service.get("hostname", name),
             command=[*(service.get("entrypoint") or image.entrypoint), *command],
-            environment={**image.environment, **service.get("environment", {})},
+            environment={**image.environment, **self._replace_addresses(service.get("environment", {}))},
             mounts=[*(self._mount(volume, image.user) for volume in service.get("volumes", [])), *secrets, *scratch],
             user=image.user,
             read_only=service.get("read_only", False),
             health=() if health.get("disable") else health.get("test", [])[1:] or image.health,
             dependencies={other: value["condition"] for other, value in service.get("depends_on", {}).items()},
         )
+
+    def _replace_addresses(self, variables: dict[str, str]) -> dict[str, str]:
+        """Replaces each fixed address of a service with the address that the service has in this runtime."""
+        addresses = {
+            network["ipv4_address"]: self._runtime.add_host(name)
+            for name, service in self._config["services"].items()
+            for network in service.get("networks", {}).values() if network and "ipv4_address" in network
+        }
+        return {name: addresses.get(value, value) for name, value in variables.items()}
 
     def _mount(self, volume: dict[str, Any], user: int) -> Mount:
         source = Path(volume["source"])

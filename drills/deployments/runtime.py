@@ -14,6 +14,8 @@ from .model import CheckError, Container, eventually, require, run
 
 SUBNET = "10.205.0"
 SUBNET6 = "fd00:205:"
+# The addresses of this process, which stands in for an ingress controller.
+PROXIES = f"{SUBNET}.1,{SUBNET6}:1"
 SYSTEM_FILES = ("alternatives", "fonts", "ld.so.cache", "nsswitch.conf", "postgresql-common", "ssl/certs")
 
 

@@ -33,14 +33,12 @@ x-millrace: &millrace
 x-edge: &edge
   <<: *millrace
   secrets: [region, feed]
+  networks: [default, proxy]
   environment:
     <<: *environment
     Pictures__Cache__Folder: /data/pictures
     Pictures__Cache__SharedKeep: "7.00:00:00"
-    # The edges publish no port, so only the proxy and other containers have these addresses.
-    Proxies__Trusted__0: 10.0.0.0/8
-    Proxies__Trusted__1: 172.16.0.0/12
-    Proxies__Trusted__2: 192.168.0.0/16
+    Proxies__Trusted__0: &proxy-address ${PROXY_NETWORK:-172.31.254}.2
   healthcheck: { test: [CMD, millrace, health], interval: 10s, timeout: 5s, start_period: 60s }
 
 x-rabbit-settings: &rabbit-settings ./packaging/region/rabbitmq.conf:/etc/rabbitmq/conf.d/20-millrace.conf:ro
@@ -63,6 +61,7 @@ services:
     ports: ["127.0.0.1:8443:8443"]
     command: ["caddy", "reverse-proxy", "--from", "https://localhost:8443", "--to", "edge-1:8080", "--to", "edge-2:8080", "--internal-certs"]
     depends_on: [edge-1, edge-2]
+    networks: { proxy: { ipv4_address: *proxy-address } }
 
   edge-1:
     <<: *edge
@@ -206,6 +205,11 @@ services:
     restart: unless-stopped
     ports: ["127.0.0.1:3000:3000"]
     volumes: ["./packaging/monitoring/grafana/provisioning:/etc/grafana/provisioning:ro", "./packaging/monitoring/grafana/dashboards:/dashboards:ro", "grafana:/var/lib/grafana"]
+
+# The edges accept forwarding headers only from the proxy, which therefore needs a fixed address.
+networks:
+  proxy:
+    ipam: { config: [{ subnet: "${PROXY_NETWORK:-172.31.254}.0/28", ip_range: "${PROXY_NETWORK:-172.31.254}.8/29", gateway: "${PROXY_NETWORK:-172.31.254}.1" }] }
 
 secrets:
   region: { file: secrets/region }

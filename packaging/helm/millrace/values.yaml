@@ -41,8 +41,9 @@ platformAssignsUser: false
 
 # The settings of all roles (docs/reference/settings.md).
 settings:
-  # The addresses from which forwarding headers are accepted. Narrow these to the pods of your ingress controller.
-  Proxies: { Trusted: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7"] }
+  # The addresses or networks of your ingress controller's pods, whose forwarding headers are accepted. Required with a
+  # host name under "ingress".
+  Proxies: { Trusted: [] }
 
 # Restarts the pods when the settings or the addresses change.
 restartOnChange: true
