@@ -32,6 +32,19 @@ public sealed class MemoryCgroupTests : IDisposable
         Assert.Equal((3, true), (group.Kills, group.IsNearlyFull));
     }
 
+    [Theory]
+    [InlineData(4000, 2000, 1000)]
+    [InlineData(4000, 600, 600)]
+    [InlineData(300, 600, 300)]
+    public void Limit_IsTheLowestOfAllGroups(int service, int slice, long expected)
+    {
+        _folder.Write("groups", "0::/images.slice/millrace.service\n");
+        _folder.Write("images.slice/millrace.service/memory.max", FormattableString.Invariant($"{service}\n"));
+        _folder.Write("images.slice/memory.max", FormattableString.Invariant($"{slice}\n"));
+
+        Assert.Equal(expected, _folder.Group.LimitBytes);
+    }
+
     [Fact]
     public void Cgroup_V1InContainer_IsReadAtMountRoot()
     {

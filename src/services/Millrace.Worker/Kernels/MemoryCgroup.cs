@@ -39,8 +39,9 @@ internal sealed class MemoryCgroup
         _names = isV1 ? V1Names : V2Names;
         var events = folders.Select(folder => Path.Combine(folder, _names.Events)).FirstOrDefault(File.Exists);
         _events = events is null ? null : new ProcFile(events);
-        _limited = folders.FirstOrDefault(
-            folder => CgroupFiles.ReadNumber(Path.Combine(folder, _names.Limit)) < long.MaxValue / 2);
+
+        // A parent, such as a systemd slice or an ECS task, can have a lower limit than the process's own group.
+        _limited = folders.Where(folder => ReadLimit(folder) < long.MaxValue / 2).MinBy(ReadLimit);
         if (_limited is null) return;
         (_limit, _usage) = (new(Path.Combine(_limited, _names.Limit)), new(Path.Combine(_limited, _names.Usage)));
     }
@@ -67,6 +68,8 @@ internal sealed class MemoryCgroup
                 && used - GetPageCacheBytes(_limited) > most;
         }
     }
+
+    private long? ReadLimit(string folder) => CgroupFiles.ReadNumber(Path.Combine(folder, _names.Limit));
 
     private long GetPageCacheBytes(string folder)
     {
