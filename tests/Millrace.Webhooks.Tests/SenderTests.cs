@@ -1,9 +1,11 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Testing;
@@ -266,6 +268,18 @@ public sealed class SenderTests : IDisposable
         var ticket = sender.CreateTicket(record) with { Tenant = "nobody" };
 
         Assert.True(await sender.Get<DeliveryHandler>().HandleAsync(ticket, CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task Send_TicketWithoutJob_IsRequeuedUntilTheStoreIsConfirmed()
+    {
+        await using var sender = Sender.Create(
+            _folder, [], change: services => services.AddSingleton(new StoreConfirmation(() => false)));
+        await sender.OpenAsync();
+        var ticket = sender.CreateTicket(await sender.EndJobAsync()) with { Tenant = "nobody" };
+
+        await Assert.ThrowsAnyAsync<IOException>(
+            () => sender.Get<DeliveryHandler>().HandleAsync(ticket, CancellationToken.None));
     }
 
     [Fact]

@@ -132,12 +132,15 @@ public sealed class JobHandlerTests
     }
 
     [Fact]
-    public async Task Job_WithoutRecord_IsDroppedWithoutSideEffects()
+    public async Task Job_WithoutRecord_IsDroppedWithoutSideEffects_OnceTheStoreIsConfirmed()
     {
         await using var worker = await JobWorker.StartAsync();
         var record = worker.Accept(Photo, Three);
         await worker.Store.DeleteAsync(JobKeys.Record(record.Tenant, record.Id), Cancel);
 
+        worker.IsStoreConfirmed = false;
+        Assert.NotNull(await worker.LeaseAsync(record));
+        worker.IsStoreConfirmed = true;
         Assert.Null(await worker.LeaseAsync(record));
 
         Assert.EndsWith(".source", Assert.Single(worker.Store.Keys), StringComparison.Ordinal);

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Availability;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
@@ -45,8 +46,11 @@ internal sealed class JobWorker : IAsyncDisposable
         builder.Services.AddSingleton<IPoisonLedger>(Ledger);
         builder.Services.AddSingleton<IUsageRecorder>(Usage);
         builder.Services.AddSingleton(time);
+        builder.Services.AddSingleton(new StoreConfirmation(() => IsStoreConfirmed));
         _host = builder.Build();
     }
+
+    public bool IsStoreConfirmed { get; set; } = true;
 
     public TicketQueue Queue { get; } = new();
 

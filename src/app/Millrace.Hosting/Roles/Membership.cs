@@ -18,6 +18,8 @@ internal static class Membership
             new Member(instance, role, Environment.MachineName, ObjectStores.DescribeLocation(builder.Configuration)));
         builder.Services.AddSingleton<CellsMismatchCheck>(
             provider => () => provider.GetRequiredService<RegionMembership>().CellsMismatch is not null);
+        builder.Services.AddSingleton(provider =>
+            new StoreConfirmation(() => provider.GetRequiredService<RegionMembership>().IsStoreConfirmed));
 
         // A process without any store is meant for conversions only.
         if (!ObjectStores.IsConfigured(builder.Configuration)) return;

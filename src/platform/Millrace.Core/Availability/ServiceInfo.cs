@@ -27,8 +27,8 @@ public sealed record ServiceInfo(
         + "connected worker.")]
     public SupportedFormats? Formats { get; init; }
 
-    [Description("Whether the workers use the same object store as the edge: 'same', 'differs' or 'unverified' (a "
-        + "worker runs an older build). Included only by an edge with durable jobs.")]
+    [Description("Whether the workers use the same object store as the edge: 'same', 'differs', 'unverified' (a "
+        + "store's ID is unknown) or 'none' (no worker is connected). Included only by an edge with durable jobs.")]
     public string? WorkerStores { get; init; }
 
     [Description("The peers that currently reject this process: 'broker', 'edge', 'worker', 'management', 'store' or "

@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Retries;
 using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
@@ -18,7 +19,7 @@ internal sealed partial class DeliveryHandler(
     JobRepository jobs, WebhookObjects objects, EndpointDirectory book, CircuitBreakers circuits,
     TenantSendSlots places, WebhookPoster post,
     SenderMetrics metrics, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
-    ILogger<DeliveryHandler> logger)
+    ILogger<DeliveryHandler> logger, StoreConfirmation? store = null)
 {
     // Tolerated clock skew between senders. A message that arrives early by up to this time is not rescheduled.
     private static readonly TimeSpan EarlyMax = TimeSpan.FromSeconds(2);
@@ -67,6 +68,7 @@ internal sealed partial class DeliveryHandler(
     {
         var (tenant, id) = (ticket.Tenant, ticket.Id);
         var record = await jobs.GetRecordAsync(tenant, id, cancellationToken);
+        if (record is null) store?.Require();
         var outcome = record is null ? null : await jobs.GetOutcomeAsync(tenant, id, cancellationToken);
         if (record?.Webhook is not { } webhook || outcome is null)
         {

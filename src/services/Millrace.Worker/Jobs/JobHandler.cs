@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
@@ -18,7 +19,7 @@ namespace Millrace.Worker.Jobs;
 internal sealed partial class JobHandler(
     JobRepository objects, JobImageStore bytes, JobConversion conversion, KernelSlots slots,
     JobFollowUps followUps, LocalWorker self, IUsageRecorder usage, IOptions<JobOptions> options, TimeProvider time,
-    Func<Guid> newId, ILogger<JobHandler> logger) : IDurableJobHandler
+    Func<Guid> newId, ILogger<JobHandler> logger, StoreConfirmation? store = null) : IDurableJobHandler
 {
     private static readonly JobFailure Expired = new(
         ConversionFailure.NotWorkedOn, "The job expired before a worker could finish it.");
@@ -243,6 +244,7 @@ internal sealed partial class JobHandler(
 
     private LeaseResult DropOrphanedTicket(Guid id)
     {
+        store?.Require();
         LogUnaccepted(id);
         return LeaseResult.Complete(LeaseOutcome.Gone);
     }

@@ -9,7 +9,7 @@ public sealed class WorkerStoresTests
     private const string EdgeStoreId = "0af7651916cd43dd8448eb211c80319c";
 
     [Theory]
-    [InlineData("same", false)]
+    [InlineData("none", false)]
     [InlineData("same", false, EdgeStoreId, EdgeStoreId)]
     [InlineData("unverified", false, EdgeStoreId, null)]
     [InlineData("unverified", false, StoreIdentity.Unread)]
@@ -31,6 +31,7 @@ public sealed class WorkerStoresTests
         var stores = new WorkerStores(StoreIdentity.CreateUnread(), () => ["4567"]);
 
         Assert.Null(stores.MismatchError);
+        Assert.Equal("unverified", stores.State);
     }
 
     [Fact]

@@ -93,6 +93,36 @@ public sealed class RegionMembershipTests : IDisposable
         Assert.True(worker.TakesJobs);
     }
 
+    [Theory]
+    [InlineData("images", true)]
+    [InlineData("typo", false)]
+    public async Task Store_WhileAnAlarmBlocksAnnouncements_IsNotConfirmed(string bucket, bool isRight)
+    {
+        await StartAsync(Member.Edge);
+        Run(seconds: 5);
+        var late = await StartAsync(Member.Edge, bucket);
+        _time.Advance(TimeSpan.FromSeconds(5));
+        Assert.Equal((true, false), (late.TakesJobs, late.IsStoreConfirmed));
+
+        // When the alarm ends, the process hears itself before the others can answer.
+        var announcement = late.TakeAnnouncement()!;
+        _running.ForEach(member => member.Receive(announcement));
+        Assert.Equal((false, false), (late.IsStoreConfirmed, late.HasBelonged));
+        Run(seconds: 5);
+
+        Assert.Equal(isRight, late.IsStoreConfirmed);
+    }
+
+    [Fact]
+    public async Task Store_OfAProcessThatHearsOnlyItself_IsConfirmedAfterTimeout()
+    {
+        var worker = await StartAsync(Member.Worker);
+
+        Run(seconds: 5);
+
+        Assert.True(worker.IsStoreConfirmed);
+    }
+
     [Fact]
     public async Task TakesJobs_WithUnreadStoreOrWithoutStore_IsTrueOnlyForUnread()
     {

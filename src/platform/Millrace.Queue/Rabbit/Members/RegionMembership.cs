@@ -22,6 +22,7 @@ public sealed partial class RegionMembership
     private Member _self;
     private long? _connectedAt;
     private long? _announcedAt;
+    private long? _heardSelfAt;
     private bool _hasComparedStore;
     private bool _hasComparedCells;
     private bool _isConfirmed;
@@ -57,6 +58,15 @@ public sealed partial class RegionMembership
     /// <summary>Whether this process has had the region's store at any time since the others could answer.</summary>
     public bool HasBelonged => _hasBelonged;
 
+    /// <summary>Whether a record that this process cannot find is also missing in the region's store.</summary>
+    public bool IsStoreConfirmed
+    {
+        get
+        {
+            lock (_lock) return _storeMismatch is null && (_isConfirmed || CouldBeAnswered);
+        }
+    }
+
     /// <summary>Whether this process may consume and enqueue the tickets of jobs and webhooks.</summary>
     internal bool TakesJobs
     {
@@ -80,6 +90,9 @@ public sealed partial class RegionMembership
     private bool HasStore => _store.Latest != StoreIdentity.None;
 
     private bool HasWaitedForAnswers => _connectedAt is { } at && _time.GetElapsedTime(at) >= AnswerTimeout;
+
+    // A broker alarm blocks announcements, so silence counts only after this process has received its own.
+    private bool CouldBeAnswered => _heardSelfAt is { } at && _time.GetElapsedTime(at) >= AnswerTimeout;
 
     /// <summary>Records that the broker is reachable, and makes an announcement due.</summary>
     internal void MarkConnected()
@@ -109,7 +122,9 @@ public sealed partial class RegionMembership
         lock (_lock)
         {
             RefreshStore();
-            var isNew = _table.Add(member) && member.Instance != _self.Instance;
+            var isOwn = member.Instance == _self.Instance;
+            if (isOwn && member.Store == _self.Store) _heardSelfAt ??= _time.GetTimestamp();
+            var isNew = _table.Add(member) && !isOwn;
             if (isNew && (member.Role == Member.Edge || _self.Role == Member.Edge)) _announcedAt = null;
 
             // Inheriting the time lets a store keep its seniority while its processes restart one by one.
@@ -127,6 +142,7 @@ public sealed partial class RegionMembership
         if (id is StoreIdentity.None or StoreIdentity.Unread || id == _self.Store) return;
         _self = _self with { Store = id, StoreUsedSince = _time.GetUtcNow() };
         _announcedAt = null;
+        _heardSelfAt = null;
     }
 
     // The last result remains while no edge is running.
@@ -136,7 +152,7 @@ public sealed partial class RegionMembership
         if (MemberComparison.FindReferenceEdge([_self, .. others]) is not { } edge) return;
         var isSame = edge.Store == _self.Store;
         _isConfirmed = isSame && others.Exists(other => other.Store == _self.Store);
-        if (isSame && HasWaitedForAnswers) _hasBelonged = true;
+        if (isSame && CouldBeAnswered) _hasBelonged = true;
         SetStoreMismatch(isSame ? null : MemberComparison.DescribeStoreMismatch(_self, edge));
     }
 

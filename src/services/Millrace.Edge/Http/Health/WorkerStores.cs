@@ -51,7 +51,9 @@ internal sealed class WorkerStores(StoreIdentity mine, Func<IReadOnlyList<string
         get
         {
             var reported = workers();
+            if (reported.Count == 0) return "none";
             if (reported.Any(IsMismatch)) return "differs";
+            if (mine.Text == StoreIdentity.Unread) return "unverified";
             return reported.Any(one => one is null or StoreIdentity.Unread) ? "unverified" : "same";
         }
     }
