@@ -1,67 +1,59 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Millrace.Edge.Tests.Dispatch;
+using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Internal;
 
-public sealed class MutualTlsTests
+/// <summary>Tests the internal listener with intermediate authorities, during and after a rotation.</summary>
+public sealed class MutualTlsTests : IDisposable
 {
-    private static readonly DateTimeOffset From = DateTimeOffset.UnixEpoch;
-    private static readonly DateTimeOffset Until = From.AddYears(100);
+    private readonly TestAuthority _old = new();
+    private readonly TestAuthority _new = new();
+
+    public void Dispose()
+    {
+        _old.Dispose();
+        _new.Dispose();
+    }
 
     [Fact]
-    public async Task Listener_WithClientAuthority_RequiresCertificateFromThatAuthority()
+    public async Task Listener_WithABundle_AcceptsWorkersOfBothAuthorities()
     {
-        using var authority = Authority("the cluster's");
-        using var stranger = Authority("another's");
-        var folder = Directory.CreateTempSubdirectory().FullName;
-        using var server = Signed(authority, "127.0.0.1");
-        await WriteAsync(folder, "ca.pem", authority.ExportCertificatePem());
-        await WriteAsync(folder, "edge.pem", server.ExportCertificatePem());
-        await WriteAsync(folder, "edge.key", server.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
-        await using var edge = await DispatchServer.StartAsync(settings:
-            [("Edge:Internal:Urls", "https://127.0.0.1:0"), ("Edge:Internal:Certificate", $"{folder}/edge.pem"),
-                ("Edge:Internal:CertificateKey", $"{folder}/edge.key"),
-                ("Edge:Internal:ClientAuthority", $"{folder}/ca.pem")]);
+        await using var edge = await StartAsync(_new.WriteBundle(_old));
 
-        Assert.Equal(HttpStatusCode.OK, await StatusAsync(edge, Signed(authority, "worker")));
-        await Assert.ThrowsAsync<HttpRequestException>(() => StatusAsync(edge, Signed(stranger, "worker")));
-        await Assert.ThrowsAsync<HttpRequestException>(() => StatusAsync(edge, certificate: null));
-        Directory.Delete(folder, recursive: true);
+        Assert.Equal(HttpStatusCode.OK, await GetStatusAsync(edge, _old));
+        Assert.Equal(HttpStatusCode.OK, await GetStatusAsync(edge, _new));
     }
 
-    private static async Task<HttpStatusCode> StatusAsync(DispatchServer edge, X509Certificate2? certificate)
+    [Fact]
+    public async Task Listener_WithOneAuthority_RejectsAndNamesOtherCertificates()
     {
-        using var handler = new HttpClientHandler
-        {
-            // This test checks only the client certificate.
-            ServerCertificateCustomValidationCallback = HttpClientHandler.DangerousAcceptAnyServerCertificateValidator,
-        };
-        if (certificate is not null) handler.ClientCertificates.Add(certificate);
+        await using var edge = await StartAsync(_new.RootPath);
+
+        Assert.Equal(HttpStatusCode.OK, await GetStatusAsync(edge, _new));
+        await Assert.ThrowsAsync<HttpRequestException>(() => GetStatusAsync(edge, _old));
+        await Assert.ThrowsAsync<HttpRequestException>(() => GetStatusAsync(edge, issuer: null));
+        Assert.Contains(edge.Log.All, line => line.Text.Contains("CN=worker-1", StringComparison.Ordinal));
+    }
+
+    private Task<DispatchServer> StartAsync(string authorities)
+    {
+        var chain = _new.WriteChain("edge");
+        return DispatchServer.StartAsync(settings:
+        [
+            ("Edge:Internal:Urls", "https://127.0.0.1:0"), ("Edge:Internal:Certificate", chain),
+            ("Edge:Internal:CertificateKey", chain), ("Edge:Internal:ClientAuthority", authorities),
+        ]);
+    }
+
+    private async Task<HttpStatusCode> GetStatusAsync(DispatchServer edge, TestAuthority? issuer)
+    {
+        using var handler = new SocketsHttpHandler();
+        handler.SslOptions.CertificateChainPolicy = _new.CreatePolicy();
+        handler.SslOptions.ClientCertificateContext = issuer?.CreateContext("worker-1");
         using var client = new HttpClient(handler) { BaseAddress = edge.Internal };
         client.DefaultRequestHeaders.Authorization = new("Bearer", DispatchServer.Secret);
-        using var answer = await client.GetAsync("/internal/v1/status", TestContext.Current.CancellationToken);
-        return answer.StatusCode;
-    }
-
-    private static Task WriteAsync(string folder, string name, string text) =>
-        File.WriteAllTextAsync(Path.Combine(folder, name), text, TestContext.Current.CancellationToken);
-
-    private static X509Certificate2 Authority(string name)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=" + name, key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
-        return request.CreateSelfSigned(From, Until);
-    }
-
-    private static X509Certificate2 Signed(X509Certificate2 authority, string name)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=" + name, key, HashAlgorithmName.SHA256);
-        using var signed = request.Create(authority, From, Until, [1, 2, 3, 4]);
-        return signed.CopyWithPrivateKey(key);
+        using var response = await client.GetAsync("/internal/v1/status", TestContext.Current.CancellationToken);
+        return response.StatusCode;
     }
 }

@@ -9,6 +9,7 @@ namespace Millrace.Queue.Tests.Rabbit;
 [Trait("Suite", "engines")]
 public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
 {
+    private readonly TestAuthority _other = new();
     private RabbitStore _store = null!;
     private TlsProxy _proxy = null!;
 
@@ -22,6 +23,7 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
     {
         await _store.DisposeAsync();
         await _proxy.DisposeAsync();
+        _other.Dispose();
     }
 
     [Fact]
@@ -54,12 +56,22 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
             "the TLS failure is reported");
     }
 
+    [Fact]
+    public async Task Broker_WithAnotherAuthority_NamesTheCertificate()
+    {
+        var broker = _store.Broker(Options() with { CaFile = _other.RootPath });
+
+        await Wait.UntilAsync(
+            () => broker.UnavailableReason?.Contains("TLS handshake failed", StringComparison.Ordinal) == true,
+            "the TLS failure is reported");
+        Assert.Contains("CN=broker.test", broker.UnavailableReason, StringComparison.Ordinal);
+    }
+
     private RabbitQueueOptions Options() => _store.Options with
     {
         Nodes = [_proxy.Address],
-        CaFile = _proxy.CaFile,
-        ClientCertificateFile = _proxy.CertificateFile,
-        ClientKeyFile = _proxy.KeyFile,
+        CaFile = _proxy.Authority.WriteBundle(_other),
+        ClientCertificateFile = _proxy.Authority.WriteChain("millrace"),
         ServerName = "broker.test",
     };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Security;
 using System.Net.WebSockets;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
@@ -9,6 +10,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Engines;
+using Millrace.Testing;
 
 namespace Millrace.Worker.Tests.Edges;
 
@@ -85,12 +87,13 @@ internal sealed class FakeHttpEdge : StubServer
     private static void UseMutualTls(ListenOptions listener, TestAuthority? authority)
     {
         if (authority is null) return;
-        listener.UseHttps(https =>
+        var tls = new SslServerAuthenticationOptions
         {
-            https.ServerCertificate = authority.Edge;
-            https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
-            https.ClientCertificateValidation = (certificate, _, _) => authority.Certifies(certificate);
-        });
+            ServerCertificateContext = authority.CreateContext("edge"),
+            ClientCertificateRequired = true,
+            CertificateChainPolicy = authority.CreatePolicy(),
+        };
+        listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => new(tls) });
     }
 
     private static Task CheckAsync(HttpContext context, RequestDelegate next)

@@ -354,18 +354,18 @@ public sealed class HttpEdgeLinkTests
         await using var edge = await FakeHttpEdge.StartAsync(authority);
         await using var worker = new LinkedWorker(change: options => options with
         {
-            CertificatePath = authority.WorkerPath,
-            AuthorityPath = authority.AuthorityPath,
+            CertificatePath = authority.WriteChain("worker"),
+            AuthorityPath = authority.WriteBundle(stranger),
         });
         await using var distrustful = new LinkedWorker(change: options => options with
         {
-            CertificatePath = authority.WorkerPath,
-            AuthorityPath = stranger.AuthorityPath,
+            CertificatePath = authority.WriteChain("distrustful"),
+            AuthorityPath = stranger.RootPath,
         });
         await using var unknown = new LinkedWorker(change: options => options with
         {
-            CertificatePath = stranger.WorkerPath,
-            AuthorityPath = authority.AuthorityPath,
+            CertificatePath = stranger.WriteChain("unknown"),
+            AuthorityPath = authority.RootPath,
         });
 
         using var fetched = await worker.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel);
@@ -373,8 +373,9 @@ public sealed class HttpEdgeLinkTests
 
         Assert.Equal(ClaimStatus.Granted, fetched.Status);
         Assert.Equal(ClaimStatus.Gone, plain.Status);
-        await Assert.ThrowsAnyAsync<IOException>(
+        var rejection = await Assert.ThrowsAnyAsync<IOException>(
             () => distrustful.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
+        Assert.Contains("CN=edge", rejection.Message, StringComparison.Ordinal);
         await Assert.ThrowsAnyAsync<IOException>(
             () => unknown.Link.FetchAsync(LinkedWorker.Ticket(edge.Address), Cancel));
     }

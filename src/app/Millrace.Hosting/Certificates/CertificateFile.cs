@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Millrace.Core.Availability;
+using Millrace.Core.Certificates;
 
 namespace Millrace.Hosting.Certificates;
 
@@ -39,7 +40,7 @@ internal sealed record CertificateFile(string Setting, string Path, bool IsAutho
     {
         try
         {
-            var dates = Load().Select(GetExpiryAndDispose).ToList();
+            var dates = CertificateFiles.LoadAll(Path, Password).Select(GetExpiryAndDispose).ToList();
             if (dates.Count == 0) return (null, "The file contains no certificate.");
             if (IsAuthority && dates.Max() > now) dates.RemoveAll(date => date <= now);
             return (new(Setting, dates.Min()), "");
@@ -49,16 +50,6 @@ internal sealed record CertificateFile(string Setting, string Path, bool IsAutho
         {
             return (null, exception.Message);
         }
-    }
-
-    private X509Certificate2Collection Load()
-    {
-        var certificates = new X509Certificate2Collection();
-        certificates.ImportFromPemFile(Path);
-        if (certificates.Count > 0) return certificates;
-        return X509Certificate2.GetCertContentType(Path) == X509ContentType.Pkcs12
-            ? X509CertificateLoader.LoadPkcs12CollectionFromFile(Path, Password)
-            : [X509CertificateLoader.LoadCertificateFromFile(Path)];
     }
 
     private static DateTimeOffset GetExpiryAndDispose(X509Certificate2 certificate)

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Certificates;
 
 namespace Millrace.Edge.Internal;
 
@@ -17,8 +17,8 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
         {
             AcceptedSecrets.Read(options.SecretFile);
             var addresses = ParseAddresses(options);
-            if (addresses.Any(IsSecure)) LoadCertificate(options);
-            if (options.ClientAuthority.Length > 0) LoadClientAuthority(options);
+            if (addresses.Any(IsSecure)) CertificateFiles.LoadChain(options.Certificate, options.CertificateKey);
+            if (options.ClientAuthority.Length > 0) CertificateFiles.LoadAuthorities(options.ClientAuthority);
             if (options.Advertised.Length > 0) ParseAdvertised(options.Advertised);
             return options.Advertised.Length == 0 && IsWildcard(addresses[0])
                 ? Fail(
@@ -55,14 +55,6 @@ internal sealed class InternalFiles : IValidateOptions<InternalOptions>
             ? url
             : throw new FormatException($"--advertise must be a URL such as http://edge-1:9000, but is '{text}'.");
     }
-
-    /// <summary>Loads the server certificate and its private key.</summary>
-    public static X509Certificate2 LoadCertificate(InternalOptions options) =>
-        X509Certificate2.CreateFromPemFile(options.Certificate, options.CertificateKey);
-
-    /// <summary>Loads the certificate of the authority that signs worker certificates.</summary>
-    public static X509Certificate2 LoadClientAuthority(InternalOptions options) =>
-        X509CertificateLoader.LoadCertificateFromFile(options.ClientAuthority);
 
     /// <summary>Returns whether an address uses HTTPS.</summary>
     public static bool IsSecure(BindingAddress address) =>

@@ -1,21 +1,22 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.Logging;
+using Millrace.Core.Certificates;
 using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Edge.Internal;
 
 /// <summary>Configures Kestrel for the internal listener.</summary>
-internal static class InternalListener
+internal static partial class InternalListener
 {
     private static readonly TimeSpan KeepAlive = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Sets the limits and listens on each configured address, using TLS for HTTPS addresses.</summary>
-    public static void Configure(KestrelServerOptions server, InternalOptions options)
+    public static void Configure(KestrelServerOptions server, InternalOptions options, ILogger log)
     {
         server.AddServerHeader = false;
         server.Limits.MaxConcurrentConnections = options.ConnectionsMax;
@@ -23,7 +24,7 @@ internal static class InternalListener
         server.Limits.KeepAliveTimeout = KeepAlive;
         server.Limits.RequestHeadersTimeout = HeadersTimeout;
         server.Limits.MaxRequestBodySize = ResultBodyMax(options);
-        foreach (var address in InternalFiles.ParseAddresses(options)) Listen(server, address, options);
+        foreach (var address in InternalFiles.ParseAddresses(options)) Listen(server, address, options, log);
     }
 
     /// <summary>
@@ -32,12 +33,13 @@ internal static class InternalListener
     public static long ResultBodyMax(InternalOptions options) =>
         KernelFrames.ReplyHeaderBytes + KernelFrames.TextBytesMax + options.ResultBytesMax;
 
-    private static void Listen(KestrelServerOptions server, BindingAddress address, InternalOptions options)
+    private static void Listen(
+        KestrelServerOptions server, BindingAddress address, InternalOptions options, ILogger log)
     {
         void Use(ListenOptions listen)
         {
             listen.Protocols = HttpProtocols.Http1;
-            if (InternalFiles.IsSecure(address)) listen.UseHttps(https => ConfigureTls(https, options));
+            if (InternalFiles.IsSecure(address)) listen.UseHttps(https => ConfigureTls(https, options, log));
         }
 
         if (IPAddress.TryParse(address.Host.Trim('[', ']'), out var ip)) server.Listen(ip, address.Port, Use);
@@ -45,29 +47,26 @@ internal static class InternalListener
         else server.ListenAnyIP(address.Port, Use);
     }
 
-    private static void ConfigureTls(HttpsConnectionAdapterOptions https, InternalOptions options)
+    private static void ConfigureTls(HttpsConnectionAdapterOptions https, InternalOptions options, ILogger log)
     {
-        https.ServerCertificate = InternalFiles.LoadCertificate(options);
+        var own = CertificateFiles.LoadChain(options.Certificate, options.CertificateKey);
+        https.ServerCertificate = own.TargetCertificate;
+        https.ServerCertificateChain = [.. own.IntermediateCertificates];
         if (options.ClientAuthority.Length == 0) return;
-        var authority = InternalFiles.LoadClientAuthority(options);
+        var authorities = CertificateFiles.LoadAuthorities(options.ClientAuthority);
         https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
-        https.OnAuthenticate = (_, tls) => tls.CertificateChainPolicy = CreatePolicy(authority);
+        https.OnAuthenticate = (_, tls) => tls.CertificateChainPolicy = authorities.Clone();
         https.ClientCertificateValidation = (certificate, presented, _) =>
         {
             // The handshake's own result also requires the key usage of a client, which a host's certificate may lack.
-            using var chain = new X509Chain { ChainPolicy = CreatePolicy(authority) };
-            chain.ChainPolicy.ExtraStore.AddRange(presented?.ChainPolicy.ExtraStore ?? []);
-            return chain.Build(certificate);
+            var error = PeerCertificates.FindError(certificate, presented, authorities);
+            if (error is not null) LogRejected(log, error.ReplaceLineEndings(" "));
+            return error is null;
         };
     }
 
-    private static X509ChainPolicy CreatePolicy(X509Certificate2 authority) => new()
-    {
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-        CustomTrustStore = { authority },
-        // A private certificate authority publishes no revocation lists. Worker certificates are short-lived instead.
-        RevocationMode = X509RevocationMode.NoCheck,
-        // Otherwise, any client could make the edge request the issuer URL in its certificate.
-        DisableCertificateDownloads = true,
-    };
+    [LoggerMessage(3042, LogLevel.Warning,
+        "{Reason} Add its root authority to Edge:Internal:ClientAuthority, and its intermediate authorities to the "
+        + "worker's certificate file.")]
+    private static partial void LogRejected(ILogger log, string reason);
 }

@@ -55,7 +55,7 @@ internal sealed partial class InternalServer(
     private WebApplication Build()
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
-        builder.WebHost.UseKestrel(server => InternalListener.Configure(server, options.Value));
+        builder.WebHost.UseKestrel(server => InternalListener.Configure(server, options.Value, log));
         builder.Services.AddRoutingCore();
         ListenerFactory.AddTo(builder.Services);
         builder.Services.AddSingleton(logs);

@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Caching;
+using Millrace.Core.Certificates;
 using Millrace.Core.Http;
 using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
@@ -130,15 +130,12 @@ internal sealed class EdgeConnector : IDisposable
     {
         var tls = new SslClientAuthenticationOptions();
         if (_options.CertificatePath is { } certificate)
-            tls.ClientCertificates = [X509Certificate2.CreateFromPemFile(certificate, _options.KeyPath)];
-        if (_options.AuthorityPath is not { } authority) return tls;
-        var policy = new X509ChainPolicy
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-        };
-        policy.CustomTrustStore.ImportFromPemFile(authority);
-        tls.CertificateChainPolicy = policy;
+            tls.ClientCertificateContext = CertificateFiles.LoadChain(certificate, _options.KeyPath);
+        if (_options.AuthorityPath is { } authorities)
+            tls.CertificateChainPolicy = CertificateFiles.LoadAuthorities(authorities);
+
+        // The handshake has already built the chain with that policy.
+        tls.RemoteCertificateValidationCallback = PeerCertificates.CreateServerCheck(authorities: null);
         return tls;
     }
 }

@@ -205,7 +205,8 @@ internal sealed class EdgeSession : IAsyncDisposable
     private IOException CreateOpenException(Exception exception) =>
         _socket.HttpStatusCode == HttpStatusCode.Unauthorized
         ? new ClusterSecretRejectedException()
-        : new IOException($"A session with the edge could not be opened: {exception.Message}", exception);
+        : new IOException(
+            $"A session with the edge could not be opened: {exception.GetBaseException().Message}", exception);
 
     private static bool IsConnectionFailure(Exception exception) =>
         exception is WebSocketException or IOException or OperationCanceledException or ObjectDisposedException

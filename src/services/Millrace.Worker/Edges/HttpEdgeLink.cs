@@ -140,7 +140,8 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
         }
         catch (HttpRequestException exception)
         {
-            throw new IOException($"The connection to the edge failed: {exception.Message}", exception);
+            throw new IOException(
+                $"The connection to the edge failed: {exception.GetBaseException().Message}", exception);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

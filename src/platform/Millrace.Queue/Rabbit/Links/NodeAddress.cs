@@ -1,6 +1,5 @@
-using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using Millrace.Core.Certificates;
 using RabbitMQ.Client;
 
 namespace Millrace.Queue.Rabbit.Links;
@@ -60,30 +59,10 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
     {
         var tls = new SslOption { Enabled = true, ServerName = options.ServerName ?? node.Host };
         if (options.ClientCertificateFile is { } certificate)
-            tls.Certs = [X509Certificate2.CreateFromPemFile(certificate, options.ClientKeyFile)];
-        if (options.CaFile is { } authorities)
-            tls.CertificateValidationCallback = CreateCertificateValidator(authorities);
+            tls.ClientCertificateContext = CertificateFiles.LoadChain(certificate, options.ClientKeyFile);
+        var authorities = options.CaFile is null ? null : CertificateFiles.LoadAuthorities(options.CaFile);
+        tls.CertificateValidationCallback = PeerCertificates.CreateServerCheck(authorities);
         return tls;
-    }
-
-    // .NET has already verified the host name. Only the chain is rebuilt, against the configured certificate
-    // authorities.
-    private static RemoteCertificateValidationCallback CreateCertificateValidator(string authorities)
-    {
-        var trusted = new X509Certificate2Collection();
-        trusted.ImportFromPemFile(authorities);
-        return (_, certificate, presented, errors) =>
-        {
-            if (certificate is not X509Certificate2 leaf) return false;
-            if ((errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != SslPolicyErrors.None) return false;
-            using var chain = new X509Chain();
-            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chain.ChainPolicy.CustomTrustStore.AddRange(trusted);
-            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-            foreach (var item in presented?.ChainElements.AsEnumerable() ?? [])
-                chain.ChainPolicy.ExtraStore.Add(item.Certificate);
-            return chain.Build(leaf);
-        };
     }
 
     /// <summary>Describes a connection failure for the operator. The text never contains secrets.</summary>
