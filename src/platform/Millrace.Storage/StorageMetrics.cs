@@ -58,7 +58,7 @@ public static class StorageOutcome
     public static string FromFault(ObjectStoreFault fault) => fault switch
     {
         ObjectStoreFault.Full => "full",
-        ObjectStoreFault.Refused => "refused",
+        ObjectStoreFault.Refused or ObjectStoreFault.Archived => "refused",
         ObjectStoreFault.Broken => "broken",
         _ => "unavailable",
     };

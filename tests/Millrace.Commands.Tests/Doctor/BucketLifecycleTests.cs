@@ -19,10 +19,14 @@ public sealed class BucketLifecycleTests
         ["large"] = "<Filter><And><Prefix>millrace/originals/</Prefix>"
             + "<ObjectSizeGreaterThan>9</ObjectSizeGreaterThan></And></Filter>" + Expiration,
         ["date"] = "<Filter/><Status>Enabled</Status><Expiration><Date>2040-01-01T00:00:00Z</Date></Expiration>",
+        ["glacier"] = "<Filter/>" + FormatTransition("GLACIER"),
+        ["deep"] = "<Filter><Prefix>millrace/originals/</Prefix></Filter>" + FormatTransition("DEEP_ARCHIVE"),
     };
 
     private static readonly Dictionary<string, string> Harmless = new()
     {
+        ["instant"] = "<Filter/>" + FormatTransition("GLACIER_IR"),
+        ["archive"] = "<Filter><Prefix>millrace/archive/</Prefix></Filter>" + FormatTransition("DEEP_ARCHIVE"),
         ["jobs"] = "<Filter><Prefix>millrace/jobs/</Prefix></Filter>" + Expiration,
         ["other-old-form"] = "<Prefix>logs/</Prefix>" + Expiration,
         ["other-large"] = "<Filter><And><Prefix>usage/</Prefix>"
@@ -35,7 +39,7 @@ public sealed class BucketLifecycleTests
     };
 
     [Fact]
-    public async Task Doctor_FailsForEachRuleThatDeletesOriginalsOrUsage_AndForNoOther()
+    public async Task Doctor_FailsForEachRuleThatDeletesOrArchivesOriginalsOrUsage_AndForNoOther()
     {
         await using var bucket = await StartBucketAsync(200, Format(Destructive.Concat(Harmless)));
 
@@ -44,6 +48,7 @@ public sealed class BucketLifecycleTests
         Assert.Equal(1, code);
         Assert.All(lines, line => Assert.StartsWith("BAD  bucket of originals: ", line, StringComparison.Ordinal));
         Assert.Equal(Destructive.Keys, lines.Select(line => line.Split('\'')[1]));
+        Assert.Contains("DEEP_ARCHIVE", lines[^1], StringComparison.Ordinal);
     }
 
     [Theory]
@@ -83,6 +88,9 @@ public sealed class BucketLifecycleTests
         Assert.Matches("lifecycle rule 'empty-filter'.*originals, unbilled usage", edge.Errors);
         Assert.DoesNotContain("'jobs'", edge.Errors, StringComparison.Ordinal);
     }
+
+    private static string FormatTransition(string storageClass) =>
+        $"<Status>Enabled</Status><Transition><Days>30</Days><StorageClass>{storageClass}</StorageClass></Transition>";
 
     private static string Format(IEnumerable<KeyValuePair<string, string>> rules) =>
         "<LifecycleConfiguration>"

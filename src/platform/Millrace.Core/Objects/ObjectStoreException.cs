@@ -7,6 +7,9 @@ public sealed class ObjectStoreException(ObjectStoreFault fault, string message,
 {
     /// <summary>The category of the failure.</summary>
     public ObjectStoreFault Fault { get; } = fault;
+
+    /// <summary>The object's storage class if the fault is <see cref="ObjectStoreFault.Archived"/>.</summary>
+    public string? StorageClass { get; init; }
 }
 
 /// <summary>The category of an object store failure.</summary>
@@ -25,4 +28,7 @@ public enum ObjectStoreFault
 
     /// <summary>The returned data is corrupt or truncated.</summary>
     Broken,
+
+    /// <summary>The object is in a storage class from which an operator must restore it before it is read.</summary>
+    Archived,
 }

@@ -4,26 +4,19 @@ using Amazon.S3.Model;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Checks for bucket settings that delete data, or cause storage costs to grow over time.</summary>
+/// <summary>Checks for bucket settings that make data unreadable, or cause storage costs to grow over time.</summary>
 internal static class S3BucketAdvisor
 {
     // Millrace cannot recreate the objects whose keys start with these prefixes.
     private static readonly (string Prefix, string Contents)[] Irreplaceable =
         [("original", "originals"), ("usage/", "unbilled usage"), ("billing/", "billing records")];
 
-    /// <summary>Describes each lifecycle rule that would delete irreplaceable objects.</summary>
+    /// <summary>Describes each lifecycle rule that would delete or archive irreplaceable objects.</summary>
     public static async Task<IReadOnlyList<string>> FindDestructiveRulesAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
         var rules = await GetLifecycleRulesAsync(client, options, cancellationToken);
-        return
-        [
-            .. from rule in rules.Where(ExpiresCurrentObjects)
-               let contents = string.Join(", ", GetMatchedContents(rule, options.Prefix))
-               where contents.Length > 0
-               select $"The lifecycle rule '{rule.Id}' of the bucket '{options.Bucket}' deletes data that cannot be "
-                   + $"recreated: {contents}. Remove the rule's expiration, or limit the rule to another prefix.",
-        ];
+        return [.. rules.Where(AppliesToUntaggedObjects).SelectMany(rule => DescribeHarm(rule, options))];
     }
 
     /// <summary>Returns a warning for each problem, including the command that fixes it.</summary>
@@ -58,11 +51,28 @@ internal static class S3BucketAdvisor
         rule.Status == LifecycleRuleStatus.Enabled && rule.NoncurrentVersionExpiration is not null;
 
     // Millrace does not tag objects, so a rule that requires a tag matches none of them.
-    private static bool ExpiresCurrentObjects(LifecycleRule rule)
+    private static bool AppliesToUntaggedObjects(LifecycleRule rule)
     {
-        var expires = rule.Expiration is { Days: > 0 } or { Date: not null };
         var requiresTag = GetConditions(rule).Exists(one => one is LifecycleTagPredicate { Tag.Key: [_, ..] });
-        return rule.Status == LifecycleRuleStatus.Enabled && expires && !requiresTag;
+        return rule.Status == LifecycleRuleStatus.Enabled && !requiresTag;
+    }
+
+    private static IEnumerable<string> DescribeHarm(LifecycleRule rule, S3ObjectStoreOptions options)
+    {
+        var contents = string.Join(", ", GetMatchedContents(rule, options.Prefix));
+        if (contents.Length == 0) yield break;
+        var subject = $"The lifecycle rule '{rule.Id}' of the bucket '{options.Bucket}'";
+        if (rule.Expiration is { Days: > 0 } or { Date: not null })
+        {
+            yield return $"{subject} deletes data that cannot be recreated: {contents}. Remove the rule's expiration, "
+                + "or limit the rule to another prefix.";
+        }
+        var classes = rule.Transitions?.Select(transition => transition.StorageClass?.Value) ?? [];
+        if (classes.FirstOrDefault(name => name is "GLACIER" or "DEEP_ARCHIVE") is { } archive)
+        {
+            yield return $"{subject} moves data to the storage class {archive}, in which it cannot be read: "
+                + $"{contents}. Use GLACIER_IR instead, or limit the rule to another prefix.";
+        }
     }
 
     private static IEnumerable<string> GetMatchedContents(LifecycleRule rule, string storePrefix)

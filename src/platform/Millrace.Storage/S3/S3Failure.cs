@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Amazon.Runtime;
 using Amazon.S3;
+using Amazon.S3.Model;
 using Millrace.Core.Objects;
 using Millrace.Core.Retries;
 
@@ -30,8 +31,12 @@ internal static class S3Failure
 
     /// <summary>Wraps an SDK exception.</summary>
     /// <param name="what">The attempted operation, including the object key or bucket name.</param>
-    public static ObjectStoreException From(Exception exception, string what) => exception as ObjectStoreException
-        ?? new(GetFault(exception), $"Object store error: could not {what}: {Describe(exception)}", exception);
+    public static ObjectStoreException From(Exception exception, string what) => exception switch
+    {
+        ObjectStoreException wrapped => wrapped,
+        InvalidObjectStateException archived => CreateArchivedException(archived, what),
+        _ => new(GetFault(exception), $"Object store error: could not {what}: {Describe(exception)}", exception),
+    };
 
     /// <summary>Classifies a failed attempt. Returns null if the exception is not a request failure.</summary>
     /// <param name="what">The attempted operation, including the object key or bucket name.</param>
@@ -45,6 +50,14 @@ internal static class S3Failure
         return new AttemptFailure(
             failure, failure.Fault == ObjectStoreFault.Unavailable,
             isCrowded ? options.RetryDelay * ThrottleDelayFactor : TimeSpan.Zero);
+    }
+
+    private static ObjectStoreException CreateArchivedException(InvalidObjectStateException exception, string what)
+    {
+        var storageClass = exception.StorageClass?.Value ?? "for archives";
+        var message = $"Object store error: could not {what}, because it is in the storage class {storageClass}. "
+            + "Restore it, and copy it to a class that can be read immediately.";
+        return new(ObjectStoreFault.Archived, message, exception) { StorageClass = storageClass };
     }
 
     private static ObjectStoreException CreateTimeoutException(TimeSpan timeout, string what, Exception inner) => new(

@@ -97,7 +97,7 @@ internal static class OriginalOperations
         Found(206, "The part of the file that the Range header selects.") with { Content = DescribeFile },
         NotModified) with
     {
-        Problems = [.. LookupProblems, OriginalProblems.Corrupt, .. CommonProblems],
+        Problems = [.. LookupProblems, OriginalProblems.Corrupt, OriginalProblems.Archived, .. CommonProblems],
     };
 
     public static Operation Head => Lookup(

@@ -49,8 +49,9 @@ internal sealed partial class ApiErrorHandler(
         catch (Exception e) when (!context.Response.HasStarted && IsStoreFailure(e))
         {
             LogStoreAway(context.TraceIdentifier, e);
-            metrics.Completed(kind, ProblemKinds.StoreUnavailable.Code);
-            await RejectAsync(context, StoreUnavailable);
+            var problem = OriginalProblems.FromArchive(e) ?? StoreUnavailable;
+            metrics.Completed(kind, problem.Kind.Code);
+            await RejectAsync(context, problem);
         }
     }
 

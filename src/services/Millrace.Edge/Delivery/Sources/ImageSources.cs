@@ -5,6 +5,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
 using Millrace.Urls.Mounting;
@@ -124,7 +125,8 @@ internal sealed partial class ImageSources(
         catch (Exception exception) when (exception is IOException || ContentDecoder.IsFailure(exception))
         {
             LogUnreadable(store.Scheme, exception);
-            return new SourceFetchResult.Failed(SourceProblems.Unreadable(store.IsLocal), SourceFailure.Unavailable);
+            var problem = OriginalProblems.FromArchive(exception) ?? SourceProblems.Unreadable(store.IsLocal);
+            return new SourceFetchResult.Failed(problem, SourceFailure.Unavailable);
         }
     }
 

@@ -39,6 +39,7 @@ internal sealed partial class OriginalResolver(
         catch (ObjectStoreException exception)
         {
             LogUnreadable(caller.Tenant, exception.Message);
+            if (OriginalProblems.FromArchive(exception) is { } archived) return (null, archived);
             return (null, Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay });
         }
     }

@@ -1,3 +1,5 @@
+using Millrace.Core.Objects;
+
 namespace Millrace.Edge.Http.Problems;
 
 /// <summary>The error types of the endpoints for stored originals.</summary>
@@ -52,9 +54,20 @@ internal static class OriginalProblems
         "The stored file is missing or does not match its hash",
         "Upload the original again, or ask the operator to restore it from a backup.");
 
+    public static ProblemKind Archived { get; } = new(409, "object-archived",
+        "The stored file has been moved to an archive",
+        "Ask the operator to restore it to a storage class that can be read immediately.");
+
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
         NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt, TrashLimitExceeded,
+        Archived,
     ];
+
+    /// <summary>Returns the error for a store failure that no retry can fix, or null for any other failure.</summary>
+    public static Problem? FromArchive(Exception exception) =>
+        exception is ObjectStoreException { Fault: ObjectStoreFault.Archived } archived
+            ? Problem.Create(Archived, $"The file is in the storage class {archived.StorageClass}.")
+            : null;
 }
