@@ -23,6 +23,7 @@ public sealed class MutualTlsTests : IDisposable
 
         Assert.Equal(HttpStatusCode.OK, await GetStatusAsync(edge, _old));
         Assert.Equal(HttpStatusCode.OK, await GetStatusAsync(edge, _new));
+        Assert.DoesNotContain(edge.Log.All, line => line.Text.Contains("CN=worker-1", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -38,7 +39,7 @@ public sealed class MutualTlsTests : IDisposable
 
     private Task<DispatchServer> StartAsync(string authorities)
     {
-        var chain = _new.WriteChain("edge");
+        var chain = _new.WriteChain("localhost");
         return DispatchServer.StartAsync(settings:
         [
             ("Edge:Internal:Urls", "https://127.0.0.1:0"), ("Edge:Internal:Certificate", chain),
@@ -52,7 +53,12 @@ public sealed class MutualTlsTests : IDisposable
         handler.SslOptions.CertificateChainPolicy = _new.CreatePolicy();
         handler.SslOptions.ClientCertificateContext = issuer?.CreateContext("worker-1");
         using var client = new HttpClient(handler) { BaseAddress = edge.Internal };
+
+        // With a host name, each connection after the first tries to resume the TLS session.
+        client.DefaultRequestHeaders.Host = "localhost";
+        client.DefaultRequestHeaders.ConnectionClose = true;
         client.DefaultRequestHeaders.Authorization = new("Bearer", DispatchServer.Secret);
+        using var first = await client.GetAsync("/internal/v1/status", TestContext.Current.CancellationToken);
         using var response = await client.GetAsync("/internal/v1/status", TestContext.Current.CancellationToken);
         return response.StatusCode;
     }

@@ -67,11 +67,16 @@ public sealed class RabbitTlsTests(SharedRabbit shared) : IAsyncLifetime
         Assert.Contains("CN=broker.test", broker.UnavailableReason, StringComparison.Ordinal);
     }
 
-    private RabbitQueueOptions Options() => _store.Options with
+    private RabbitQueueOptions Options()
     {
-        Nodes = [_proxy.Address],
-        CaFile = _proxy.Authority.WriteBundle(_other),
-        ClientCertificateFile = _proxy.Authority.WriteChain("millrace"),
-        ServerName = "broker.test",
-    };
+        var chain = _proxy.Authority.WriteChain("millrace");
+        return _store.Options with
+        {
+            Nodes = [_proxy.Address],
+            CaFile = _proxy.Authority.WriteBundle(_other),
+            ClientCertificateFile = chain,
+            ClientKeyFile = chain,
+            ServerName = "broker.test",
+        };
+    }
 }

@@ -57,6 +57,8 @@ internal sealed class TlsProxy : IAsyncDisposable
                 {
                     ServerCertificateContext = certificate,
                     ClientCertificateRequired = true,
+                    // .NET verifies the client of a resumed session again, but without its intermediate authorities.
+                    AllowTlsResume = false,
                     CertificateChainPolicy = Authority.CreatePolicy(),
                 },
                 _stop.Token);

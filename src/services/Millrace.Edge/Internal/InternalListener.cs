@@ -55,7 +55,13 @@ internal static partial class InternalListener
         if (options.ClientAuthority.Length == 0) return;
         var authorities = CertificateFiles.LoadAuthorities(options.ClientAuthority);
         https.ClientCertificateMode = ClientCertificateMode.RequireCertificate;
-        https.OnAuthenticate = (_, tls) => tls.CertificateChainPolicy = authorities.Clone();
+        https.OnAuthenticate = (_, tls) =>
+        {
+            tls.CertificateChainPolicy = authorities.Clone();
+
+            // A resumed session is verified again, but lacks the worker's intermediate authorities.
+            tls.AllowTlsResume = false;
+        };
         https.ClientCertificateValidation = (certificate, presented, _) =>
         {
             // The handshake's own result also requires the key usage of a client, which a host's certificate may lack.
@@ -65,7 +71,7 @@ internal static partial class InternalListener
         };
     }
 
-    [LoggerMessage(3042, LogLevel.Warning,
+    [LoggerMessage(3038, LogLevel.Warning,
         "{Reason} Add its root authority to Edge:Internal:ClientAuthority, and its intermediate authorities to the "
         + "worker's certificate file.")]
     private static partial void LogRejected(ILogger log, string reason);
