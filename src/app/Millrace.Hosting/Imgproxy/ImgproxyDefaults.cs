@@ -72,9 +72,7 @@ internal static class ImgproxyDefaults
             "Sources can use unencrypted HTTP. Set Outbound__AllowHttp=false to require HTTPS.");
         yield return new("Outbound:AllowAllPorts", "true",
             "Sources can use any port. Set Outbound__AllowAllPorts=false to block the system ports.");
-        yield return new("Worker:Pool:Sandbox", "BestEffort",
-            "The server starts even if a sandbox feature is unavailable. Set Worker__Pool__Sandbox=Required to "
-            + "prevent that.");
+        yield return new("Worker:Pool:Sandbox", "FilterRequired");
         yield return new("Pictures:Url:KeepPalette", "true");
         yield return new("Pictures:Url:KeepDamagedJpeg", "true");
         yield return new("Metering:Enabled", "false");
