@@ -35,6 +35,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
     public async IAsyncEnumerable<Finding> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return MachineDiagnostics.CheckLibrary();
+        yield return MachineDiagnostics.DescribeRuntime();
         foreach (var finding in MachineDiagnostics.CheckAddresses(
             arguments.Urls?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? []))
         {

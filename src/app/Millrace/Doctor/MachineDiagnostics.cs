@@ -22,6 +22,9 @@ internal static partial class MachineDiagnostics
         }
     }
 
+    /// <summary>Reports the .NET runtime, which a package includes and which security advisories name.</summary>
+    public static Finding DescribeRuntime() => Finding.Ok("runtime", RuntimeInformation.FrameworkDescription);
+
     /// <summary>Checks that each listen URL is available by binding to it briefly.</summary>
     /// <param name="urls">URLs in the format of a role's <c>--urls</c> option.</param>
     public static IEnumerable<Finding> CheckAddresses(IEnumerable<string> urls) => urls.Select(url =>
