@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
@@ -27,6 +28,38 @@ public sealed partial class DeploymentTests
         Assert.True(policy.Success);
         Assert.Contains(policy.Value, Compose.Text, StringComparison.Ordinal);
         Assert.Contains("./packaging/region/rabbitmq.conf:", Compose.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("packaging/container/region.yaml")]
+    [InlineData("packaging/helm/millrace/values.yaml")]
+    [InlineData("packaging/kubernetes/base/settings.json")]
+    public void ForwardingHeaders_AreNotTrustedFromAllPrivateAddresses(string path) =>
+        Assert.DoesNotMatch(@"10\.0\.0\.0/8|172\.16\.0\.0/12|192\.168\.0\.0/16|fc00::/7", Repository.Read(path).Text);
+
+    // These are the first major versions that run on Node 24. GitHub's runners no longer have Node 20.
+    [Theory]
+    [InlineData("ci")]
+    [InlineData("checks")]
+    [InlineData("release")]
+    [InlineData("audit")]
+    public void Workflows_UseActionsForNode24(string workflow)
+    {
+        Dictionary<string, int> oldest = new()
+        {
+            ["actions/checkout"] = 5,
+            ["actions/setup-dotnet"] = 5,
+            ["actions/setup-node"] = 5,
+            ["actions/upload-artifact"] = 6,
+            ["actions/download-artifact"] = 7,
+            ["mamba-org/setup-micromamba"] = 3,
+        };
+
+        var actions = Regex.Matches(Repository.Read($".github/workflows/{workflow}.yml").Text, @"uses: (\S+)@v(\d+)");
+
+        Assert.NotEmpty(actions);
+        Assert.All(actions, action => Assert.InRange(
+            int.Parse(action.Groups[2].Value, CultureInfo.InvariantCulture), oldest[action.Groups[1].Value], 99));
     }
 
     [Fact]

@@ -1,0 +1,16 @@
+name: Audit
+on:
+  push: { branches: [main] }
+  pull_request:
+  schedule: [{ cron: "43 4 * * *" }]
+  workflow_dispatch:
+permissions: { contents: read }
+jobs:
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with: { global-json-file: global.json }
+      - run: packaging/audit
