@@ -120,10 +120,16 @@ public sealed class QueryDialectTests(QueryDialectServer server) : IClassFixture
         Assert.Equal(expected, await DescribeAsync(url));
 
     [Theory]
-    [InlineData("/signed/photo.png?v=2")]
-    [InlineData("/ix/photo.png")]
-    public async Task UrlWithoutOptions_ReturnsTheFile(string url) =>
-        Assert.Equal(server.Photo, await server.Client.GetByteArrayAsync(url, Cancel));
+    [InlineData("/signed/bare.jpg?v=2")]
+    [InlineData("/ix/bare.jpg")]
+    public async Task UrlWithoutOptions_ReturnsTheFile(string url)
+    {
+        // The file has no metadata that would be removed.
+        var file = Imgproxy.Origin.CreateImage(MagickFormat.Jpeg);
+        server.AddFile("bare.jpg", file);
+
+        Assert.Equal(file, await server.Client.GetByteArrayAsync(url, Cancel));
+    }
 
     [Fact]
     public async Task Hmac_OverAspNetsEncodingOfTheUrl_IsAccepted()
