@@ -116,7 +116,7 @@ internal static class OriginalOperations
             Query("prefix", "The text with which the paths must start. It does not have to end in a slash. If no path "
                 + "starts with it, its composed Unicode form (NFC) is used."),
             Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
-            Query("search", "Text that the file name must contain, in any case. A request examines at most "
+            Query("search", "Text in the file name, ignoring case and accents. A request examines at most "
                 + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
             DescribeLimit(),
             Query("cursor", "The value of 'next' from the previous response."),
