@@ -32,7 +32,7 @@ COMMON = {
 # The variables that allow a server to call the client's stub.
 LOOPBACK = {"Outbound__AllowedNetworks__0": "127.0.0.0/8", "Outbound__AllowHttp": "true"}
 # The seconds that each way of writing a duration means.
-DURATIONS = {"2000ms": 2, "30s": 30, "1h30m": 5400, "1.5h": 5400, "7d": 604800, "24:00:00": 86400, "2": 172800}
+DURATIONS = {"2000ms": 2, "30s": 30, "1h30m": 5400, "1.5h": 5400, "7d": 604800, "24:00:00": 86400}
 ANY_SIZE = ["*x*", "original"]
 UNSIGNED: Dict[str, Any] = {"AllowUnsigned": True, "Sizes": ANY_SIZE}
 MOUNTS: List[Dict[str, Any]] = [

@@ -51,7 +51,7 @@ def check_open_origins(site: Site) -> None:
     server = Server(site.program, data, "--open", "--accept-store", "--dialect", "imgix", "--images", site.images)
     response = server.get("/q.png?w=30")
     check_match(
-        "--dialect imgix, with the default of a null Ttl", (response.size, bool(response.max_age)), ((30, 20), True),
+        "--dialect imgix, with the default of a null Ttl", (response.size, response.max_age), ((30, 20), 3600),
     )
     for origin, outcome in ((listed, (201, "application/json")), ("https://example.com", (403, "origin-not-allowed"))):
         response = server.call("PUT", original_url("a.png"), FIRST, {"Origin": origin})

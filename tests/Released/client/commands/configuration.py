@@ -64,7 +64,8 @@ def check_settings(site: Site) -> None:
     site.expect(0, f"config check --data {site.data}")
     other = site.file("other.json", json.dumps(OTHER_SETTINGS))
     site.expect(0, f"config check --settings {other}")
-    site.expect(2, f"config check --settings {other}", env={"Pictures__Tll": "1"})
+    site.expect(2, f"config check --settings {other}", env={"Pictures__Tll": "1h"})
+    site.expect(2, f"config check --settings {other}", env={"Pictures__Ttl": "3600"})
 
 
 def check_url_commands(site: Site) -> None:

@@ -52,7 +52,9 @@ def check_bulk_commands(site: Site) -> None:
     os.remove(os.path.join(source, "located.png"))
     does("import", source, "--prefix", "shop", "--delete", paths=under("shop/", 2))
     extra = write_file(os.path.join(target, "extra.png"), LOGO)
-    does("export", target, "--prefix", "shop", "--delete", paths=under("shop/", 2))
+    does("export", target, "--prefix", "shop", "--delete", code=1, paths=under("shop/", 2))
+    check_match("export --delete keeps a file that the server lacks", os.path.exists(extra), True)
+    does("export", target, "--prefix", "shop", "--delete", "--force", paths=under("shop/", 2))
     with open(os.path.join(target, "caf\u00e9/50% off.png"), "rb") as file:
         check_match("the exported files", (file.read(), os.path.exists(extra)), (TALL, False))
     does("copy", "shop/", "copy/", paths=under("copy/", 2) + under("shop/", 2))
@@ -76,9 +78,9 @@ def check_trash_commands(site: Site) -> None:
     tenant.check_command("import", source, "--repair", paths=both)
     os.mkdir(target)
     os.symlink(os.path.dirname(site.file("elsewhere/b.png", THIRD)), site.path("out/sub"))
-    tenant.check_command("export", target, "--follow-links", "--delete", "--max-delete", "0", "--yes", paths=both)
+    tenant.check_command("export", target, "--force", "--delete", "--max-delete", "0", "--yes", paths=both)
     with open(site.path("elsewhere/b.png"), "rb") as file:
-        check_match("export --follow-links writes through the link", file.read(), SECOND)
+        check_match("export --force writes through the link", file.read(), SECOND)
     os.remove(gone)
     tenant.check_command("import", source, "--delete", "--force", "--max-delete", "0", code=1, paths=both)
     tenant.check_command("import", source, "--delete", "--force", "--max-delete", "1", "--yes", paths=[name])

@@ -64,14 +64,17 @@ def check_trash(site: Site) -> None:
     check_match("a period of 0", tenant.trash(), {"entries": [], "keepSeconds": 0})
     keys = [tenant.new_key(name, ["originals:" + name]) for name in ("read", "write", "delete")]
     for method, action, body, statuses in [
-        ("GET", "trash", None, [200, 403, 403]), ("POST", "restore-prefix", {"prefix": "x"}, [403, 200, 403]),
+        ("GET", "trash", None, [200, 403, 403]), ("POST", "restore-prefix", {"prefix": "x"}, [403, 403, 403]),
         ("POST", "empty-trash", {"all": True}, [403, 403, 200]),
         ("POST", "configure-trash", {"keepSeconds": 0}, [403, 403, 200]),
     ]:
         found = [site.server.call(method, "/v1/originals:" + action, body, key=key).status for key in keys]
         check_match(f"scopes of {action}", found, statuses)
+    both = tenant.new_key("both", ["originals:read", "originals:write"])
+    restored = tenant.call("POST", "/v1/originals:restore-prefix", {"prefix": "x"}, key=both)
+    check_match("restore-prefix with the read and write scopes", restored.status, 200)
 
     def events() -> Set[int]:
         return {line.get("EventId") for line in map(parse_json, site.server.stderr().splitlines())}
 
-    check_match("events 1083, 3190 and 3191", wait_for(lambda: events() >= {1083, 3190, 3191}), True)
+    check_match("events 3190 and 3191", wait_for(lambda: events() >= {3190, 3191}), True)

@@ -22,7 +22,7 @@ def check_upload_urls(site: Site) -> None:
     def upload(grant: Response, image: bytes = LOGO, suffix: str = "") -> Response:
         return server.call("PUT", grant.json["url"][len(server.base):] + suffix, image, origin)
 
-    grant = sign_upload(path="me 1.png", bytesMax=2000, expiresInSeconds=600)
+    grant = sign_upload(path="me 1.png", bytesMax=2000, expiresInSeconds=600, singleUse=False)
     fields = {"method": "PUT", "path": "me 1.png", "source": "original:///me 1.png", "bytesMax": 2000, "expiresAt": str}
     check_match("sign-upload", (grant.outcome, grant.json), (JSON, fields))
     check_match("the URL is absolute", grant.json["url"].startswith(server.base + "/"), True)
@@ -43,7 +43,7 @@ def check_upload_urls(site: Site) -> None:
         ((413, "too-many-bytes"), {"access-control-allow-origin": str}),
     )
     check_match("an altered URL", upload(grant, suffix="AAAA").outcome, (403, "upload-url-invalid"))
-    once = sign_upload(path="once.png", overwrite=False)
+    once = sign_upload(path="once.png", overwrite=False, singleUse=False)
     check_match("overwrite: false", (upload(once).status, upload(once, TALL).outcome), (201, UNMET))
     brief = sign_upload(path="late.png", expiresInSeconds=1)
     check_soon("an expired URL", lambda: upload(brief).outcome, (403, "upload-url-expired"))
@@ -62,11 +62,10 @@ def check_upload_restrictions(site: Site) -> None:
     def sign_upload(**fields: Any) -> str:
         return str(tenant.action("sign-upload", **fields).json["url"][len(server.base):])
 
-    once = sign_upload(path="once.png", singleUse=True, formats=["png", "webp"], pixelsMax=200)
+    once = sign_upload(path="once.png", formats=["png", "webp"], pixelsMax=200)
     check_match("formats", server.call("PUT", once, PEOPLE).outcome, (415, "format-not-allowed"))
     check_match("pixelsMax", server.call("PUT", once, striped_png(21, 10)).outcome, (422, "too-many-pixels"))
-    retry = {"Idempotency-Key": "1"}
-    check_match("singleUse, with a retry", [server.call("PUT", once, LOGO, retry).status for _ in range(2)], [201, 200])
+    check_match("singleUse, with a retry", [server.call("PUT", once, LOGO).status for _ in range(2)], [201, 200])
     check_match(
         "singleUse, a second upload", server.call("PUT", once, striped_png(5, 5)).outcome, (403, "upload-url-used"),
     )

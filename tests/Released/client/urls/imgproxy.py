@@ -47,7 +47,8 @@ def check_imgproxy(site: Site) -> None:
     )
     check_match("imgproxy with keys needs a signature", service.get("/insecure" + local, bearer).status, 403)
     check_match("IMGPROXY_SECRET", service.get(sign(PAIR, local)).status, 403)
-    check_match("IMGPROXY_LICENSE_KEY", service.get("/info" + sign(PAIR, local), bearer).json, {"width": 320})
+    described = service.get("/info" + sign(PAIR, "/d:1" + local), bearer)
+    check_match("IMGPROXY_LICENSE_KEY", described.json, {"width": 320})
     check_match("IMGPROXY_PROMETHEUS_BIND", request(metrics, "GET", "/metrics").status, 200)
     service.stop()
 

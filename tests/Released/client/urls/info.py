@@ -16,7 +16,7 @@ def check_info(site: Site) -> None:
     def get_info(options: str, name: str = "photo.png") -> Any:
         return site.info(options, name)
 
-    defaults = get_info("cb:1")
+    defaults = get_info("size:1")
     basics: Dict[str, object] = {
         "format": "png", "mime_type": "image/png", "width": 320, "height": 200, "orientation": 1, "size": len(PHOTO),
     }
@@ -46,7 +46,7 @@ def check_info(site: Site) -> None:
     check_equal("info, fields of a palette color", sorted(get_info("p:2")["palette"][0]), ["A", "B", "G", "R"])
     check_equal("info, EXIF tags by title", get_info("exif:1", "turned.jpg")["exif"].get("Manufacturer"), "Pinhole")
     check_equal("info, EXIF tags by name", get_info("exif:1:1", "turned.jpg")["exif"].get("Make"), "Pinhole")
-    check_equal("info, exp:1 is rejected", get_info("exp:1").get("status"), 404)
+    check_equal("info, exp:1 is rejected", get_info("s:1/exp:1").get("status"), 404)
     check_equal("info, detect_objects finds no face", get_info("detect_objects:1").get("objects"), [])
     check_equal("info, video_meta adds nothing for a photo", get_info("video_meta:1"), get_info("s:1"))
     check_equal("info needs a signature", site.server.get("/info/unsafe" + PHOTO_SOURCE).outcome, BAD_SIGNATURE)

@@ -64,7 +64,7 @@ def check_queries(site: Site) -> None:
         "imgix": f"/signed-ix{imgix}&s=" + hashlib.md5(MOUNT_KEY + imgix.encode()).hexdigest(),
     }
     for path, status in {
-        signed["imagesharp"]: 200, signed["imagesharp"].replace("=30", "=31", 1): 400, "/signed-is/q.png": 200,
+        signed["imagesharp"]: 200, signed["imagesharp"].replace("=30", "=31", 1): 400, "/signed-is/q.png": 400,
         signed["imgix"]: 200, signed["imgix"].replace("=30", "=31", 1): 403, "/ix/q.png?w=9&expires=1": 404,
         "/open/info/unsafe/bc:1/ct:a/plain/q.png": 200,
     }.items():

@@ -14,11 +14,12 @@ def check_responses(site: Site) -> None:
     path, server = "/w:50" + PHOTO_SOURCE, site.server
     response = site.get(path)
     for header, value in {
-        "cache-control": "public, max-age=31536000", "content-disposition": 'inline; filename="photo.png"',
+        "cache-control": "public, max-age=3600", "content-disposition": 'inline; filename="photo.png"',
         "x-content-type-options": "nosniff", "content-length": str(len(response.body)), "vary": None,
         "cross-origin-resource-policy": "cross-origin", "access-control-allow-origin": None,
     }.items():
         check_equal(f"header {header}", response.headers.get(header), value)
+    check_equal("the lifetime of a URL with a version", site.image("cb:2", "photo.png").max_age, 31536000)
     check("Content-Security-Policy blocks scripts", "sandbox" in response.headers.get("content-security-policy", ""))
     check_equal("If-None-Match", site.get(path, {"If-None-Match": response.headers["etag"]}).status, 304)
     check_equal(

@@ -54,7 +54,7 @@ def check_tenants(site: Site) -> None:
         BAD_SIGNATURE,
     )
     check_equal("an unknown tenant", server.get(f"/t/nobody{sign(pair, own_source)}").outcome, NOT_FOUND)
-    check_equal("a tenant's info", server.get(f"/t/{acme}/info{sign(pair, own_source)}").json.get("width"), 30)
+    check_equal("a tenant's info", server.get(f"/t/{acme}/info{sign(pair, '/d:1' + own_source)}").json.get("width"), 30)
     remote_source = "/plain/" + site.stub.put("/acme.png", PHOTO, "max-age=3600")
     check_equal("a source that the tenant has not allowed", get(remote_source).outcome, SOURCE_REJECTED)
     put("sources", {"sources": [{"scheme": "http", "host": "localhost", "port": site.stub.port}]}, key)
