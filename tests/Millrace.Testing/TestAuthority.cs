@@ -15,7 +15,7 @@ internal sealed class TestAuthority : IDisposable
 
     public TestAuthority()
     {
-        var name = Guid.NewGuid().ToString("N");
+        var name = RandomNumberGenerator.GetHexString(32);
         _root = Create($"root {name}", issuer: null, new X509BasicConstraintsExtension(true, false, 0, true));
         _intermediate = Create($"intermediate {name}", _root, new X509BasicConstraintsExtension(true, false, 0, true));
         File.WriteAllText(RootPath, _root.ExportCertificatePem() + "\n");

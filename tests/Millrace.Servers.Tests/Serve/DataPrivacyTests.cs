@@ -48,14 +48,15 @@ public sealed class DataPrivacyTests : IDisposable
     [Fact]
     public async Task Erasure_DeletesOnlyTheTenantsSetAsideFiles()
     {
+        static Guid NewId() => Guid.CreateVersion7(TimeProvider.System.GetUtcNow());
         var options = Options.Create(new FileObjectStoreOptions { Folder = _all["data/objects"] });
-        using var store = new FileObjectStore(options, TimeProvider.System, Guid.NewGuid);
+        using var store = new FileObjectStore(options, TimeProvider.System, NewId);
         var library = new OriginalLibrary(store, TimeProvider.System);
         foreach (var tenant in (string[])["anna", "bert"])
         {
             var image = DataDirectories.GetImage(tenant);
             await library.PutAsync(tenant, new("a", image, "png", "image/png", 8, 8), WriteConditions.None, Cancel);
-            await store.PutAsync(JobKeys.Source(tenant, Guid.CreateVersion7()), image, PutMode.Create, Cancel);
+            await store.PutAsync(JobKeys.Source(tenant, NewId()), image, PutMode.Create, Cancel);
         }
         _all.Execute("data", "DELETE FROM objects WHERE file IS NOT NULL");
         await _all.ShellAsync("cd data/objects && mkdir set-aside && mv contents/*/* set-aside");

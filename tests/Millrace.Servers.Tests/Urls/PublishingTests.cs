@@ -21,7 +21,8 @@ public sealed class PublishingTests(PublishingServers servers) : IClassFixture<P
     [
         .. from dialect in UrlDialects.All
            from owner in new[] { UrlModel.Server, UrlModel.Site, UrlModel.Tenant }
-           from isSigned in dialect.HasSignatures ? new[] { false, true } : [false]
+           from isSigned in (bool[])[false, true]
+           where dialect.HasSignatures || !isSigned
            select (dialect.Name, owner, isSigned),
     ];
 

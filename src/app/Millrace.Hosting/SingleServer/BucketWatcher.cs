@@ -26,7 +26,7 @@ internal sealed partial class BucketWatcher(
     {
         try
         {
-            await CheckAsync(cancellationToken, StartupTimeout);
+            await CheckAsync(StartupTimeout, cancellationToken);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -42,12 +42,12 @@ internal sealed partial class BucketWatcher(
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             var before = _problem;
-            await CheckAsync(stoppingToken, Timeout.InfiniteTimeSpan);
+            await CheckAsync(Timeout.InfiniteTimeSpan, stoppingToken);
             if (_problem is { } problem && problem != before) LogProblem(problem);
         }
     }
 
-    private async Task CheckAsync(CancellationToken stopping, TimeSpan timeout)
+    private async Task CheckAsync(TimeSpan timeout, CancellationToken stopping)
     {
         using var timer = new CancellationTokenSource(timeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stopping, timer.Token);

@@ -43,10 +43,7 @@ internal static class CopyCommands
     private static async Task<int> RunAsync(OriginalsConnection call, bool moves)
     {
         var (from, to) = (call.Parsed.GetRequiredValue(From), call.Parsed.GetRequiredValue(To));
-        var pairs = from.EndsWith('/')
-            ? await ListPairsAsync(call, ToFolder(from), ToFolder(to))
-            : [await FindPairAsync(call, from, to)];
-        pairs.RemoveAll(pair => pair.From.ModifiedAt > call.Parsed.GetValue(Until));
+        var pairs = await SelectPairsAsync(call, from, to);
         if (pairs.Count == 0 && !from.EndsWith('/'))
         {
             Console.Error.WriteLine($"'{from}' was left alone, because it is newer than {Until.Name}.");
@@ -65,6 +62,15 @@ internal static class CopyCommands
             });
         if (undo is not null) await undo.PrintAsync(moves);
         return result;
+    }
+
+    private static async Task<List<CopyPair>> SelectPairsAsync(OriginalsConnection call, string from, string to)
+    {
+        var pairs = from.EndsWith('/')
+            ? await ListPairsAsync(call, ToFolder(from), ToFolder(to))
+            : [await FindPairAsync(call, from, to)];
+        pairs.RemoveAll(pair => pair.From.ModifiedAt > call.Parsed.GetValue(Until));
+        return pairs;
     }
 
     private static Task<OverwriteUndo> StartUndoAsync(

@@ -65,11 +65,14 @@ internal sealed unsafe class JxlDecoder : IDisposable
                 case NeedMoreInput:
                     throw ImageDecodeException.Damaged("JPEG XL");
                 default:
-                    // libjxl requests the buffer when it has understood all headers, so a later error is corrupt data.
-                    throw _pixels is null ? CreateLibraryError() : ImageDecodeException.Damaged("JPEG XL");
+                    throw CreateDecodingError();
             }
         }
     }
+
+    // libjxl requests the buffer when it has understood all headers, so a later error is corrupt data.
+    private ImageDecodeException CreateDecodingError() =>
+        _pixels is null ? CreateLibraryError() : ImageDecodeException.Damaged("JPEG XL");
 
     private EmbeddedMetadata SelectColorsAndReadMetadata(byte[] bytes)
     {

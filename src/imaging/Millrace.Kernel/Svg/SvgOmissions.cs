@@ -1,7 +1,6 @@
 using Millrace.Imaging.Svg;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
-using NetVips;
 
 namespace Millrace.Kernel.Svg;
 

@@ -80,9 +80,14 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
             return null;
         }
         if (CheckAllowed(option, isPreset) is { } allowed) return ImageUrlError.Create(name, values, allowed);
-        if (CheckMount(option!, values, isPreset) is { } unlisted) return unlisted;
+        return CheckMount(option!, values, isPreset) ?? Apply(option!, name, values, isPreset, ref draft);
+    }
+
+    private ImageUrlError? Apply(
+        UrlOption option, ReadOnlySpan<char> name, ReadOnlySpan<char> values, bool isPreset, ref UrlDraft draft)
+    {
         if (ReferenceEquals(option, UrlOptionCatalogue.Preset)) return ReadPresets(values, ref draft);
-        if (option!.Name == "cachebuster") draft.IsCacheBusterPreset = isPreset;
+        if (option.Name == "cachebuster") draft.IsCacheBusterPreset = isPreset;
         return TryApply(option, values, ref draft) ? null : ImageUrlError.Create(name, values, option.Arguments);
     }
 

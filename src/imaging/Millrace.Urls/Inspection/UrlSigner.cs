@@ -95,9 +95,7 @@ public static class UrlSigner
 
     private static string? AddTransform(SignUrlRequest request, ImageUrlRules rules, List<string> options)
     {
-        var query = request.Transform?.TrimStart('?') ?? "";
-        if (request.Preset is { } list)
-            query = $"{PresetParser.Parameter}={Uri.EscapeDataString(list)}&{query}".TrimEnd('&');
+        var query = GetQuery(request);
         var parsing = PresetParser.Parse(query, rules.Presets);
         if (!parsing.IsSuccess) return parsing.Error.ToString();
 
@@ -118,6 +116,13 @@ public static class UrlSigner
             ? null
             : $"Image URLs have no option for these parameters: {string.Join(", ", written.Unsupported)}. Save the "
                 + "transform as a preset, and pass only its name as 'preset'.";
+    }
+
+    private static string GetQuery(SignUrlRequest request)
+    {
+        var transform = request.Transform?.TrimStart('?') ?? "";
+        if (request.Preset is not { } names) return transform;
+        return $"{PresetParser.Parameter}={Uri.EscapeDataString(names)}&{transform}".TrimEnd('&');
     }
 
     private static string? AddOptions(string text, ImageUrlRules rules, List<string> options)

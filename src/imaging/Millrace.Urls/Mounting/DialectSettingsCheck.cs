@@ -27,10 +27,12 @@ public static class DialectSettingsCheck
             return $"'{settings.Name}' is not a dialect. Use one of {string.Join(", ", UrlDialects.Names)}.";
         var error = CheckPrefix(settings.PathPrefix) ?? CheckHost(settings.Host) ?? CheckSources(settings)
             ?? CheckOutput(settings) ?? CheckMaxSize(settings, dialect) ?? CheckOptions(settings.Options)
-            ?? CheckIgnored(settings.IgnoreOptions) ?? CheckKey(settings.Key, dialect)
-            ?? CheckLength(settings.SignatureLength);
+            ?? CheckIgnored(settings.IgnoreOptions) ?? CheckSigning(settings, dialect);
         return error is null ? null : $"The dialect {settings.Name} is invalid: {error}";
     }
+
+    private static string? CheckSigning(DialectSettings settings, IUrlDialect dialect) =>
+        CheckKey(settings.Key, dialect) ?? CheckLength(settings.SignatureLength);
 
     private static string? CheckPrefix(string? prefix)
     {

@@ -22,11 +22,7 @@ internal sealed class ImageProcessor(
     {
         var source = fetched.Upload.Source.Span;
         var header = ReadHeader(source);
-
-        // The outcome would let a visitor test guesses about a file that is not an image.
-        var isReadable = header is not null || request.Url.IsRaw;
-        if (isReadable && request.Url.Hash is { } hash && !hash.Matches(source))
-            return (header, Problem.Create(ImageUrlProblems.HashMismatch));
+        if (CheckHash(request.Url, header, source) is { } mismatch) return (header, mismatch);
         if (request.Url.IsRaw) return (header, null);
         if (header is null && fetched.IsRedirectedToPage) return (null, SourceProblems.RedirectedToPage());
         var limits = header is null ? request.Limits : request.Url.Limits.Restrict(request.Owner.Limits, header);
@@ -59,6 +55,13 @@ internal sealed class ImageProcessor(
 
     private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>
         HeaderProbe.Read(source).Value is { } header ? ContentHeuristics.Complete(header, source) : null;
+
+    private static Problem? CheckHash(ImageUrl url, ImageHeader? header, ReadOnlySpan<byte> source)
+    {
+        // The outcome would let a visitor test guesses about a file that is not an image.
+        if (header is null && !url.IsRaw) return null;
+        return url.Hash?.Matches(source) == false ? Problem.Create(ImageUrlProblems.HashMismatch) : null;
+    }
 
     private static int CountFrames(ImageRequest request, ImageHeader? header) =>
         header is null || request.Info is not null

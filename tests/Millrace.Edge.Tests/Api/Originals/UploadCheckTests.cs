@@ -203,7 +203,7 @@ public sealed class UploadCheckTests
         _convert = async (request, cancellationToken) =>
         {
             if (Interlocked.Increment(ref running) > 1) Interlocked.Increment(ref overlaps);
-            await Task.Delay(30, cancellationToken);
+            await Task.Delay(TimeSpan.FromMilliseconds(30), TimeProvider.System, cancellationToken);
             Interlocked.Decrement(ref running);
             return Converters.Success(request);
         };

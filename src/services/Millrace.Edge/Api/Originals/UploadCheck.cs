@@ -37,12 +37,15 @@ internal sealed class UploadCheck(
         if (allFrames.Failure is { } excess && header.Format.Info().MayBeAnimated)
             return Problem.Create(ProblemKinds.FromFailure(excess), allFrames.Reason);
         var outcome = await DecodeAsync(context, upload, header, allFrames);
-        if (outcome?.Failure is not { } failure)
-        {
-            return Truncation.IsUndetectable(upload.Source.Span, header.Format)
-                ? new UploadVerdict($"Only the first frame of a {header.Format.Title()} animation can be decoded.")
-                : UploadVerdict.Decodable;
-        }
+        if (outcome?.Failure is { } failure) return JudgeFailure(upload, header, outcome, failure);
+        return Truncation.IsUndetectable(upload.Source.Span, header.Format)
+            ? new UploadVerdict($"Only the first frame of a {header.Format.Title()} animation can be decoded.")
+            : UploadVerdict.Decodable;
+    }
+
+    private Result<UploadVerdict, Problem> JudgeFailure(
+        Upload upload, ImageHeader header, ConversionOutcome outcome, ConversionFailure failure)
+    {
         var problem = ConversionProblems.Create(ProblemKinds.FromFailure(failure), header, outcome.Reason);
         if (failure == ConversionFailure.Damaged) return problem;
         if (failure.Kind() == FailureKind.Service)
