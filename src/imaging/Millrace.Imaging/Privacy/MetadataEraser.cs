@@ -24,6 +24,7 @@ public static class MetadataEraser
     {
         JpegEraser.Erase(file, parts);
         BoxEraser.Erase(file, parts);
+        GifEraser.Erase(file, parts);
         if (parts.HasFlag(MetadataParts.Details)) EraseUnknownWebpChunks(file);
         ExifEraser.Erase(file, parts);
         PhotoshopEraser.Erase(file, parts);

@@ -21,6 +21,8 @@ internal static class PngEraser
     // An icon can contain several PNG images.
     public static void Erase(Span<byte> file, MetadataParts parts)
     {
+        // What follows a PNG can be the rest of an older version of the image.
+        var clearsRest = parts.HasFlag(MetadataParts.Previews) && file.StartsWith(Signature);
         while (file.Find(Signature) is >= 0 and var start)
         {
             file = file[(start + Signature.Length)..];
@@ -28,7 +30,11 @@ internal static class PngEraser
                 && file.Within(0, (long)length + FramingBytes) is { IsEmpty: false } chunk)
             {
                 file = file[chunk.Length..];
-                if (chunk[4..].StartsWith("IEND"u8)) break;
+                if (chunk[4..].StartsWith("IEND"u8))
+                {
+                    if (clearsRest) file.Clear();
+                    break;
+                }
                 Update(chunk, parts);
             }
         }
