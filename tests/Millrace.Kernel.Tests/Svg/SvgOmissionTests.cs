@@ -22,6 +22,8 @@ public sealed class SvgOmissionTests(Kernels kernels)
         ["text in a symbol"] = (Create($"{Curve}<symbol id='s'>{Arc}</symbol><use href='#s'/>"), "textPath"),
         ["label"] = (Create(Label), "foreignObject"),
         ["label without a fallback"] = (Create($"<switch>{Label}</switch>"), "foreignObject"),
+        ["placeholder"] = (Create($"<switch>{Label}<text>[Not supported by viewer]</text></switch>"), "foreignObject"),
+        ["blank"] = (Create("<rect height='48' style='width:calc(100% - 20px)'/>"), "blank"),
         ["HTML background"] = (Create($"{Html} style='height:9px;background:red'/></foreignObject>"), "foreignObject"),
         ["stroke color"] = (Create($"<rect {Box} fill='none' stroke='oklch(60% .2 30)'/>"), "oklch"),
         ["path data"] = (Styled("[id=a]{d:path('M0 0H96V48Z')}", "<path id='a'/>"), "property d"),

@@ -19,6 +19,9 @@ public sealed record SvgGap(SvgElement Element, string Reason)
     public const string PathData =
         "The SVG sets the CSS property d with an unsupported selector. Use the attribute d.";
 
+    public const string Blank =
+        "The SVG is blank without its animation or its unsupported CSS. Use attributes with plain values.";
+
     public const string Color =
         "The SVG has a color function without a fallback, such as oklch() or color-mix(). Use rgb() or a hex color.";
 }

@@ -40,8 +40,12 @@ internal static class SvgGaps
     private static bool LosesHtml(SvgElement element)
     {
         if (!element.ShowsHtml || !SvgFeatures.IsDrawnByBrowsers(element)) return false;
-        var hasFallback = element.Parent is { Name: "switch" } choices
-            && choices.Children.FindLast(child => child is SvgElement) != element;
-        return !hasFallback;
+        if (element.Parent is not { Name: "switch" } choices) return true;
+        var fallback = choices.Children.OfType<SvgElement>().Last();
+        return fallback == element || IsPlaceholder(fallback.Text);
     }
+
+    // Some versions of draw.io write this notice, or the label's markup, instead of a long label.
+    private static bool IsPlaceholder(string text) =>
+        text == "[Not supported by viewer]" || text.StartsWith("<div", StringComparison.Ordinal);
 }

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Svg;
 using Millrace.Imaging.Transforms;
 using Millrace.Kernel.Decode;
@@ -8,16 +9,24 @@ namespace Millrace.Kernel.Svg;
 internal static class SvgOmissions
 {
     private const int Side = 256;
+    private const ImageWarnings MayHideAll = ImageWarnings.SvgCss | ImageWarnings.SvgAnimation;
 
     /// <summary>Returns the reason of a visible gap, or null if there is none.</summary>
     /// <param name="document">A normalized document, which is modified.</param>
     /// <param name="matters">Selects the reasons to check.</param>
     public static string? Find(SvgDocument document, Predicate<string> matters)
     {
+        var bounds = new VectorArea(0, 0, document.Size.Width, document.Size.Height);
+        var mayBeBlank = (document.Warnings & MayHideAll) != ImageWarnings.None && matters(SvgGap.Blank);
+        var isBlank = mayBeBlank && !Render(document.ToBytes(), bounds).AsSpan().ContainsAnyExcept((byte)0);
+        return FindGap(document, bounds, matters) ?? (isBlank ? SvgGap.Blank : null);
+    }
+
+    private static string? FindGap(SvgDocument document, VectorArea bounds, Predicate<string> matters)
+    {
         document.Gaps.RemoveAll(gap => !matters(gap.Reason));
         if (document.Gaps.Count == 0) return null;
         var placeholders = new SvgPlaceholders(document);
-        var bounds = new VectorArea(0, 0, document.Size.Width, document.Size.Height);
         return placeholders.Reasons.Find(reason =>
         {
             var black = Render(placeholders.Paint(reason, "#000"), bounds);
