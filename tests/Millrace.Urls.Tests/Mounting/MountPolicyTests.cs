@@ -19,6 +19,8 @@ public sealed class MountPolicyTests
     [InlineData("imgix", "/a.jpg?w=9&h=9&fit=crop&crop=top&rot=5", "crop")]
     [InlineData("thumbor", "/unsafe/filters:redact_oval(black)/a.jpg", "redact_oval")]
     [InlineData("thumbor", "/unsafe/filters:quality(80)%3Ablur(5)/a.jpg", "blur")]
+    [InlineData("thumbor", "/unsafe/filters:quality(80)blur(5)/a.jpg", "blur")]
+    [InlineData("thumbor", "/unsafe/filters:grayscale(),blur(5)/a.jpg", "blur")]
     [InlineData("thumbor", "/unsafe/filters:watermark(b.png,far,0,0)/a.jpg", "watermark")]
     [InlineData("thumbor", "/unsafe/trim:bottom-right/a.jpg", "trim")]
     [InlineData("cloudflare", "/cdn-cgi/image/trim=border,trim.top=1/a.jpg", "trim")]

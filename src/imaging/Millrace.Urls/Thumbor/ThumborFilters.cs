@@ -75,7 +75,9 @@ internal static class ThumborFilters
     /// <returns>An error if the filter cannot be ignored because it restricts access, or null.</returns>
     public static ImageUrlError? Apply(string text, ThumborDraft draft)
     {
-        var isApplied = text.Split('(', 2) is [var name, [.. var arguments, _]]
+        // After a wrong separator, the next filter would be read as an argument.
+        var hidesEdit = FindContentOption(text[(text.IndexOf(')') + 1)..]) is not null;
+        var isApplied = !hidesEdit && text.Split('(', 2) is [var name, [.. var arguments, _]]
             && Filters.TryGetValue(name, out var filter)
             && filter(arguments.Length == 0 ? [] : arguments.Split(',', StringSplitOptions.TrimEntries), draft);
         if (isApplied) return null;
@@ -88,9 +90,9 @@ internal static class ThumborFilters
     /// <inheritdoc cref="IUrlDialect.FindContentOption"/>
     public static string? FindContentOption(string ignored)
     {
-        // After a stray or encoded colon, one entry can contain further filters.
-        var parts = Uri.UnescapeDataString(ignored).Split(':');
-        return parts.Select(part => part.Split('(')[0].Trim()).FirstOrDefault(ContentFilters.Contains);
+        // After a wrong or encoded separator, one entry can contain further filters.
+        var parts = Uri.UnescapeDataString(ignored).Split([':', ')']);
+        return parts.Select(part => part.Split('(')[0].Trim(' ', ',', ';')).FirstOrDefault(ContentFilters.Contains);
     }
 
     private static bool SetExpiration(string[] arguments, ThumborDraft draft)
