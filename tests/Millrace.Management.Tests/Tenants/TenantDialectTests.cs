@@ -31,6 +31,21 @@ public sealed class TenantDialectTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Put_WithoutThePublishedDirectory_NeverOpensAllOriginals()
+    {
+        const string None = """{"dialects":[]}""";
+        await PutAsync("dialects", """{"dialects":[{"name":"nextjs","baseUrl":"original:///public/"}]}""");
+
+        int[] statuses =
+        [
+            await PutAsync("pictures", """{"unsigned":true}"""), await PutAsync("dialects", None),
+            await PutAsync("pictures", """{"unsigned":false}"""), await PutAsync("dialects", None),
+        ];
+
+        Assert.Equal([200, 400, 200, 200], statuses);
+    }
+
+    [Fact]
     public async Task Put_UnsignedUrlsForADialect_RequiresSizes()
     {
         await PutAsync("sources", Sources);

@@ -164,7 +164,10 @@ public sealed class ExtrasRepository
 
     private static string? Check(TenantExtras before, TenantExtras after) =>
         Check(after) ?? TenantDialectCheck.Check(after)
-        ?? (ReferenceEquals(before.Dialects, after.Dialects) ? null : TenantDialectCheck.CheckSources(after));
+        ?? (ReferenceEquals(before.Dialects, after.Dialects) ? null : CheckDialectChange(before, after));
+
+    private static string? CheckDialectChange(TenantExtras before, TenantExtras after) =>
+        TenantDialectCheck.CheckOriginals(before, after) ?? TenantDialectCheck.CheckSources(after);
 
     private static string? Check(TenantExtras extras) =>
         CheckPairs(extras.SigningPairs) ?? CheckSources(extras.Sources) ?? CheckOriginals(extras.Originals ?? [])

@@ -1,6 +1,9 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
+using Millrace.Urls;
+using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
+using Millrace.Urls.Signing;
 
 namespace Millrace.Management.Tenants;
 
@@ -36,6 +39,21 @@ internal static class TenantDialectCheck
             ? $"The dialect {mount.Dialect.Name} accepts unsigned URLs, so it requires allowed sources. Set the "
                 + "tenant's sources first, or set the dialect's base URL to a directory such as original:///public/."
             : null;
+
+    /// <summary>Checks that a change of the dialects does not open all originals.</summary>
+    public static string? CheckOriginals(TenantExtras before, TenantExtras after) =>
+        !OpensAllOriginals(before) && OpensAllOriginals(after)
+            ? "Without a dialect that publishes a directory, unsigned URLs could use all originals. Require signatures "
+                + "first, with 'millrace pictures change NAME --unsigned false'."
+            : null;
+
+    private static bool OpensAllOriginals(TenantExtras extras)
+    {
+        var allowsUnsigned = extras.Pictures?.AllowsUnsigned == true;
+        var account = new AccountUrls([], extras.Presets, extras.Dialects ?? [], allowsUnsigned);
+        var owner = UrlOwner.ForTenant(account, ImageUrlRules.Default, UrlSignature.BytesMax, site: null);
+        return owner.Originals == UnsignedOriginals.All;
+    }
 
     private static bool ExceedsLimits(IReadOnlyList<string> sources) =>
         sources.Count > SourcesMax || sources.Any(source => source is { Length: > SourceLengthMax });
