@@ -1,3 +1,5 @@
+using Millrace.Primitives.Files;
+
 namespace Millrace.Commands.Tests.StoredOriginals;
 
 /// <summary>Verifies that an export replaces and deletes only its own files, and those that the server has.</summary>
@@ -54,6 +56,25 @@ public sealed class ExportRecordTests(ShopServer server) : IDisposable
         await _shop.RunAsync(1, "export", Out, "--delete");
 
         Assert.Equal(["out/a.jpg", "out/theirs.jpg"], _shop.Images);
+    }
+
+    [Fact]
+    public async Task Delete_WithAnotherKeyInTheSameFile_DoesNotTrustTheRecord()
+    {
+        await _shop.Originals.Trash.SetKeepAsync(TimeSpan.Zero, Cancel);
+        await _shop.StoreAsync("a.jpg", "b.jpg");
+        await _shop.RunAsync(0, "export", Out, "--key-file", WriteKey("mr_first"));
+        await _shop.Originals.DeleteAsync("b.jpg", Cancel);
+
+        await _shop.RunAsync(1, "export", Out, "--delete", "--key-file", WriteKey("mr_second"));
+
+        Assert.True(File.Exists(Path.Combine(Out, "b.jpg")));
+
+        string WriteKey(string key)
+        {
+            AtomicFile.Write(_shop.Disk["api.key"], key, AtomicFile.OwnerOnly);
+            return _shop.Disk["api.key"];
+        }
     }
 
     [Fact]

@@ -28,7 +28,8 @@ public sealed class NarrowKeyTests(ManagedServer server) : IClassFixture<Managed
         (code, _, errors) = await server.TryRunAsync($"originals delete --prefix shoes/ {delete}");
         Assert.True(code == 0, errors);
         Assert.Empty(await ListAsync());
-        await UndoAsync(errors.Replace("delete.key", "write.key", StringComparison.Ordinal));
+        await CreateKeyAsync("read", "write");
+        await UndoAsync(errors.Replace("delete.key", "read-write.key", StringComparison.Ordinal));
         Assert.Equal([$"shoes/{Decomposed}.jpg"], await ListAsync());
 
         async Task<IEnumerable<string>> ListAsync() =>
@@ -47,9 +48,11 @@ public sealed class NarrowKeyTests(ManagedServer server) : IClassFixture<Managed
         Assert.Contains(file, errors, StringComparison.Ordinal);
     }
 
-    private async Task<string> CreateKeyAsync(string scope)
+    private async Task<string> CreateKeyAsync(params string[] rights)
     {
-        var key = await server.RunJsonAsync($"keys create first --scopes originals:{scope}");
-        return "--key-file " + server.Data.Write($"{scope}.key", Encoding.UTF8.GetBytes($"{key["key"]}"));
+        var scopes = string.Join(',', rights.Select(right => "originals:" + right));
+        var key = await server.RunJsonAsync($"keys create first --scopes {scopes}");
+        var name = string.Join('-', rights) + ".key";
+        return "--key-file " + server.Data.Write(name, Encoding.UTF8.GetBytes($"{key["key"]}"));
     }
 }

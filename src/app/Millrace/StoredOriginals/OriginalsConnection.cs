@@ -69,8 +69,8 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
 
     public StoredNames Names { get; } = new(Originals, Parsed.GetValue(ExactNames), Cancel);
 
-    /// <summary>The options that select the tenant.</summary>
-    public string Account => $"{Parsed.GetValue(KeyFile)?.FullName}\n{Parsed.GetValue(Tenant)}";
+    /// <summary>Identifies the tenant. It contains the API key, so only its hash may be stored.</summary>
+    public required string Account { get; init; }
 
     public bool IsDryRun => Parsed.GetValue(DryRun);
 
@@ -134,6 +134,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
                 {
                     Retrying = retrying.Client.Originals,
                     Address = url,
+                    Account = $"{key}\n{tenant}",
                 });
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)

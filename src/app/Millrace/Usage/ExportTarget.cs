@@ -108,7 +108,7 @@ internal sealed class ExportTarget(
         }
         catch (HttpRequestException exception)
         {
-            return (exception.Message, null);
+            return (exception.Describe(), null);
         }
         catch (TaskCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
