@@ -65,6 +65,7 @@ public sealed class InPlaceTests : IDisposable
     [InlineData("motion.jpg", "--page", "0")]
     [InlineData("described.tiff", "--metadata", "strip")]
     [InlineData("extended-xmp.jpg", "--metadata", "copyright")]
+    [InlineData("lossless.webp", "--lossless", "true")]
     [InlineData("png.jpg", "--format", "jpeg")]
     [InlineData("drawing.svg", "--format", "svg")]
     public async Task File_ThatWouldLoseSomething_IsLeftAloneUntilAnOptionAllowsIt(
@@ -94,6 +95,18 @@ public sealed class InPlaceTests : IDisposable
         Assert.Equal([40u, 40u, 40u], MagickImageInfo.ReadCollection(pages).Select(page => page.Width));
     }
 
+    [Fact]
+    public async Task Directory_WithAFileThatWouldChangeItsFormat_ConvertsTheOthers()
+    {
+        using var photo = CreatePhoto();
+        var bitmap = _folder.Write("a.bmp", photo.ToByteArray(MagickFormat.Bmp));
+        var png = _folder.Write("a.png", photo.ToByteArray(MagickFormat.Png));
+
+        Assert.Contains("1 converted, 1 failed", await ConvertAsync(1, _folder.Path));
+
+        Assert.Equal((40u, 20u), (new MagickImageInfo(bitmap).Width, new MagickImageInfo(png).Width));
+    }
+
     private static MagickImage CreatePhoto() => new(MagickColors.Teal, 40, 40);
 
     private static MagickImageCollection CreatePages() =>
@@ -107,6 +120,7 @@ public sealed class InPlaceTests : IDisposable
         var extension = JpegSegments.Build(JpegSegments.App1, "http://ns.adobe.com/xmp/extension/\0"u8, new byte[50]);
         photo.Comment = Comment;
         pages[0].Strip();
+        pages[0].Settings.SetDefine(MagickFormat.WebP, "lossless", true);
         return name switch
         {
             "pages.tiff" => pages.ToByteArray(MagickFormat.Tiff),
@@ -114,6 +128,7 @@ public sealed class InPlaceTests : IDisposable
             "motion.jpg" => [.. jpeg, 0, 0, 0, 16, .. "ftypmp42"u8, 0, 0, 0, 0],
             "described.tiff" => photo.ToByteArray(MagickFormat.Tiff),
             "extended-xmp.jpg" => [.. jpeg[..2], .. extension, .. jpeg[2..]],
+            "lossless.webp" => pages[0].ToByteArray(MagickFormat.WebP),
             "png.jpg" => pages[0].ToByteArray(MagickFormat.Png),
             _ => "<svg xmlns='http://www.w3.org/2000/svg' width='4' height='4'><script>a()</script></svg>"u8.ToArray(),
         };

@@ -22,6 +22,7 @@ internal sealed class InPlaceRule(IReadOnlyList<KeyValuePair<string, string>> op
         var isConverted = result.Format != format || format == ImageFormat.Svg;
         if (isConverted && !Has("format"))
             throw Refuse($"features of {format.Title()}", $"To accept that, add --format {result.Format.Name()}.");
+        CheckCompression(source, result);
         if (!SelectsPages(format)) CheckImages(source, result);
         if (result.Warnings.HasFlag(ImageWarnings.Hdr))
             throw Refuse("its high dynamic range", "To accept that, add --hdr sdr.");
@@ -34,6 +35,13 @@ internal sealed class InPlaceRule(IReadOnlyList<KeyValuePair<string, string>> op
 
     // A page of an animation is selected only together with another option.
     private bool SelectsPages(ImageFormat format) => (Has("page") || Has("pages")) && !format.Info().MayBeAnimated;
+
+    private void CheckCompression(ReadOnlySpan<byte> source, ConvertedImage result)
+    {
+        if (result.Source.Format != ImageFormat.Webp || Has("lossless") || Has("quality")) return;
+        if (source.IndexOf("VP8L"u8) >= 0)
+            throw Refuse("its lossless compression", "To keep that, add --lossless. Otherwise, add --quality.");
+    }
 
     private void CheckImages(byte[] source, ConvertedImage result)
     {

@@ -169,9 +169,8 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     private static string GetInPlacePath(string path, Transform transform)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-        var isSame = ImageFileExtensions.GetFormat(Path.GetExtension(file)) is { } format
-            && format == transform.Format.Explicit;
-        return isSame ? file : GetOutputName(file, file, transform);
+        if (transform.Format.Explicit is not { } format) return file;
+        return ImageFileExtensions.GetFormat(Path.GetExtension(file)) == format ? file : GetOutputName(file, file, transform);
     }
 
     private static WorkList FromError(string reason) => new([], reason);
