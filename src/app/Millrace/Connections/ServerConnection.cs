@@ -49,7 +49,7 @@ internal sealed class ServerConnection : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return RoleHost.Fail($"The request to {service} failed: {exception.Message}");
+            return RoleHost.Fail($"The request to {service} failed: {exception.Describe()}");
         }
         catch (TaskCanceledException exception) when (exception.InnerException is TimeoutException)
         {

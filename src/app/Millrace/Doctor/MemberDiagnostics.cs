@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Millrace.Connections;
 using Millrace.Core.Http;
 using Millrace.Core.Identity;
 
@@ -50,7 +51,7 @@ internal sealed class MemberDiagnostics : IDisposable
         catch (Exception exception) when (exception is HttpRequestException or JsonException or KeyNotFoundException
             or InvalidOperationException || IsTimeout(exception, cancellationToken))
         {
-            return Finding.Error(part, $"No valid response from a Millrace process: {exception.Message}");
+            return Finding.Error(part, $"No valid response from a Millrace process: {exception.Describe()}");
         }
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net.Sockets;
+using Millrace.Connections;
 using Millrace.Core.Http;
 using Millrace.Hosting;
 using Millrace.Hosting.Imgproxy;
@@ -75,7 +76,7 @@ internal static class HealthCommand
         }
         catch (HttpRequestException exception)
         {
-            Console.Error.WriteLine($"{server} is unreachable: {exception.Message}");
+            Console.Error.WriteLine($"{server} is unreachable: {exception.Describe()}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using Millrace.Connections;
 using Millrace.Core.Http;
 
 namespace Millrace.Top;
@@ -41,7 +42,7 @@ internal sealed class MetricsClient : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return Failed(member, $"is unreachable: {exception.Message}");
+            return Failed(member, $"is unreachable: {exception.Describe()}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
