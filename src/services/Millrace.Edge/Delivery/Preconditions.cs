@@ -10,9 +10,8 @@ namespace Millrace.Edge.Delivery;
 internal readonly record struct Preconditions(
     StringValues IfMatch, DateTimeOffset? IfUnmodifiedSince, StringValues IfNoneMatch, DateTimeOffset? IfModifiedSince)
 {
-    public static ProblemKind Failed { get; } = OriginalProblems.PreconditionFailed with
+    public static ProblemKind Failed => OriginalProblems.PreconditionFailed with
     {
-        Title = "The image does not meet the request's conditions",
         Advice = "Repeat the request without If-Match and If-Unmodified-Since to get the current image.",
     };
 

@@ -30,7 +30,7 @@ internal static class OriginalProblems
         "The entry has expired, or was restored or deleted. List the entries with GET /v1/originals:trash.");
 
     public static ProblemKind PreconditionFailed { get; } = new(412, "precondition-failed",
-        "The original does not meet the request's conditions",
+        "The file does not meet the request's conditions",
         "Get the current ETag with a HEAD request before you retry. For a copy or a move, set overwrite.");
 
     public static ProblemKind DigestMismatch { get; } = new(400, "digest-mismatch",
