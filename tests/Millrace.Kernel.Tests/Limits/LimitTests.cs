@@ -49,8 +49,11 @@ public sealed class LimitTests(Kernels kernels, LimitedKernel limited) : IClassF
     [Fact]
     public async Task Bytes_AboveLimit_AreRejectedByPool()
     {
-        var outcome = await kernels.TryAsync(ExpensiveImages.Named("scans"), "width=100");
-        var mark = await kernels.TryAsync(Good, "watermark=upload", ExpensiveImages.Named("scans"));
+        var large = new byte[new ImageLimits().BytesMax + 1];
+        Good.CopyTo(large, 0);
+
+        var outcome = await kernels.TryAsync(large, "width=100");
+        var mark = await kernels.TryAsync(Good, "watermark=upload", large);
 
         Assert.Equal((ConversionFailure.TooManyBytes, 0), (outcome.Failure, outcome.Timing.Attempts));
         Assert.Equal((ConversionFailure.TooManyBytes, 0), (mark.Failure, mark.Timing.Attempts));

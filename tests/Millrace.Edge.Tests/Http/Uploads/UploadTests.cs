@@ -108,7 +108,7 @@ public sealed class UploadTests
         await using var server = await EdgeServer.StartAsync();
         using var client = await RawClient.ConnectAsync(server);
 
-        await client.SendAsync("POST /v1/images:convert HTTP/1.1\r\nHost: x\r\nContent-Length: 99999999\r\n\r\n");
+        await client.SendAsync("POST /v1/images:convert HTTP/1.1\r\nHost: x\r\nContent-Length: 999999999\r\n\r\n");
         var answer = await client.ReadToEndAsync();
 
         Assert.StartsWith("HTTP/1.1 413 ", answer, StringComparison.Ordinal);
