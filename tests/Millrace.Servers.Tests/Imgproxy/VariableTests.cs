@@ -12,17 +12,18 @@ public sealed class VariableTests
         ["127.0.0.1", "::1", "169.254.1.1", "10.1.2.3", "172.31.0.1", "192.168.0.1", "fd12::1"];
 
     [Theory]
-    [InlineData("", "10.1.2.3 172.31.0.1 192.168.0.1 fd12::1")]
+    [InlineData("", "")]
+    [InlineData("IMGPROXY_ALLOW_PRIVATE_SOURCE_ADDRESSES=true", "10.1.2.3 172.31.0.1 192.168.0.1 fd12::1")]
     [InlineData(
         "IMGPROXY_ALLOW_PRIVATE_SOURCE_ADDRESSES=false\nIMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true\n"
         + "IMGPROXY_ALLOW_LINK_LOCAL_SOURCE_ADDRESSES=1", "127.0.0.1 ::1 169.254.1.1")]
-    public async Task SourceAddresses_FollowImgproxysRules(string environment, string allowed)
+    public async Task SourceAddresses_AreOpenToEveryoneOnlyIfAVariableSaysSo(string environment, string allowed)
     {
         var networks = (await ShowAsync(environment, "--imgproxy"))
             .Where(setting => setting.Key.StartsWith("Outbound:AllowedNetworks:", StringComparison.Ordinal));
         var rules = new OutboundRules { Networks = [.. networks.Select(setting => IPNetwork.Parse(setting.Value))] };
 
-        Assert.Equal(allowed.Split(' '), Addresses.Where(address => rules.Allows(IPAddress.Parse(address))));
+        Assert.Equal(allowed, string.Join(' ', Addresses.Where(address => rules.Allows(IPAddress.Parse(address)))));
     }
 
     [Fact]

@@ -9,6 +9,7 @@ public sealed class VideoServer : IAsyncLifetime, IDisposable
 {
     private const string Settings = """
         { "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] },
+          "Limits": { "BytesMax": 33554432 },
           "Pictures": { "Url": { "AllowLimits": true }, "SigningPairs": [{ "Key": "ab", "Salt": "cd" }] } }
         """;
 
