@@ -28,6 +28,7 @@ internal static class ImageUrlDrills
     private const string Readers = "clients download large files slowly";
     private const string Sources = "source servers hang and fail";
     private const double FailedShareMax = 0.02;
+    private const int TenantCount = 5;
 
     // Edges serve some requests from the cache, and revalidate the source for others.
     private const int SourceMaxAgeSeconds = 5;
@@ -54,7 +55,7 @@ internal static class ImageUrlDrills
     {
         await using var sources = await SourceServers.StartAsync(
             HostNetwork.ClientAddress, region.Images, SourceMaxAgeSeconds);
-        var callers = await CallersAsync(region, "pictures warm-up", sources, cancellationToken);
+        var callers = await CallersAsync(region, "pictures warm-up", TenantCount, sources, cancellationToken);
         using var client = new ApiClient(() => region.EdgeAddresses);
         var compilation = CompilerMonitor.WaitUntilFinishedAsync(
             [.. region.Region.Edges, .. region.Region.Workers], cancellationToken);
@@ -81,7 +82,7 @@ internal static class ImageUrlDrills
         await using var sources = await SourceServers.StartAsync(
             HostNetwork.ClientAddress, context.Region.Images, SourceMaxAgeSeconds);
         var callers = await CallersAsync(
-            context.Region, $"pictures {context.Random.Next()}", sources, cancellationToken);
+            context.Region, $"pictures {context.Random.Next()}", TenantCount, sources, cancellationToken);
         using var client = new ApiClient(() => context.Region.EdgeAddresses);
         var pictures = new ImageUrlRequests(client, context.History, cancellationToken);
         var pump = new Pump(underWayMax, context.Time);
@@ -164,11 +165,13 @@ internal static class ImageUrlDrills
         context.Faults.Record(Sources, EntryType.Ok, "", Operation.Heal);
     }
 
-    // Creates five tenants that may use unsigned URLs for all three sources. An edge that accepts their keys also has
-    // these settings.
-    private static Task<IReadOnlyList<Caller>> CallersAsync(
-        DrillRegion region, string prefix, SourceServers sources, CancellationToken cancellationToken) =>
-        region.CreateCallersAsync(prefix, 5, cancellationToken, async name =>
+    /// <summary>
+    /// Creates tenants that may use unsigned URLs for all sources, including those of <see cref="SlowReaders"/>. An
+    /// edge that accepts their keys also has these settings.
+    /// </summary>
+    public static Task<IReadOnlyList<Caller>> CallersAsync(
+        DrillRegion region, string prefix, int count, SourceServers sources, CancellationToken cancellationToken) =>
+        region.CreateCallersAsync(prefix, count, cancellationToken, async name =>
         {
             var tenant = await region.Region.Management!.CreateTenantAsync(name, cancellationToken);
             await region.AllowSourcesAsync(tenant, sources, cancellationToken);

@@ -38,7 +38,8 @@ internal static class SlowTransferDrill
     {
         var (region, edge) = (context.Region, context.Region.EdgeAddresses[0]);
         await using var sources = await SourceServers.StartAsync(HostNetwork.ClientAddress, region.Images, 0);
-        var caller = await CreateCallerAsync(context, sources, cancellationToken);
+        var prefix = $"transfers {context.Random.Next()}";
+        var caller = (await ImageUrlDrills.CallersAsync(region, prefix, 1, sources, cancellationToken))[0];
         var origin = string.Create(CultureInfo.InvariantCulture, $"http://{HostNetwork.ClientName}:{sources.Ports[0]}");
         using var client = new ApiClient(() => [edge]);
         var urls = new ImageUrlRequests(client, context.History, cancellationToken);
@@ -93,20 +94,6 @@ internal static class SlowTransferDrill
         var others = outcomes.Where(outcome => outcome != status).ToList();
         var text = FormattableString.Invariant($"{others.Count} of {outcomes.Length} did not end with {status}");
         context.Results.Add(CheckResult.From(name, outcomes.Length, text, others));
-    }
-
-    private static async Task<Caller> CreateCallerAsync(
-        DrillContext context, SourceServers sources, CancellationToken cancellationToken)
-    {
-        var region = context.Region;
-        var callers = await region.CreateCallersAsync(
-            $"transfers {context.Random.Next()}", 1, cancellationToken, async name =>
-            {
-                var tenant = await region.Region.Management!.CreateTenantAsync(name, cancellationToken);
-                await region.AllowSourcesAsync(tenant, sources, cancellationToken);
-                return tenant;
-            });
-        return callers[0];
     }
 
     private static CheckResult CheckSameTenant(HistoryIndex facts)
