@@ -22,7 +22,16 @@ def check_purges(server: AdminServer, fixture: Any) -> None:
         check_match(f"cached results {label}", [response.status, response.json], [200, {"purged": count}])
 
 
+def add_info_option(server: AdminServer, fixture: Any, path: str) -> str:
+    """Follows the upgrade step for a signed info URL without an option, whose signature also covers the image."""
+    check_match("info without an option", server.get(path).status, 404)
+    acme, source = fixture["tenants"]["acme"], path[path.index("/plain/"):]
+    body = {"url": f"/t/{acme}/info/unsafe/size:1{source}"}
+    return str(server.admin("POST", f"/tenants/{acme}/urls:sign", body).json["path"])
+
+
 def check_urls(server: AdminServer, fixture: Any) -> None:
     """URLs that were in use at the time of the release. Most of them have a cached result."""
     for label, expected in fixture["urls"].items():
-        compare(label, server.get(expected["path"], expected.get("request")), expected)
+        path = add_info_option(server, fixture, expected["path"]) if label == "info" else expected["path"]
+        compare(label, server.get(path, expected.get("request")), expected)
