@@ -170,7 +170,8 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
         if (transform.Format.Explicit is not { } format) return file;
-        return ImageFileExtensions.GetFormat(Path.GetExtension(file)) == format ? file : GetOutputName(file, file, transform);
+        if (ImageFileExtensions.GetFormat(Path.GetExtension(file)) == format) return file;
+        return GetOutputName(file, file, transform);
     }
 
     private static WorkList FromError(string reason) => new([], reason);
