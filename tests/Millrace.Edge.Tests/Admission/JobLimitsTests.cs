@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Api.Jobs;
+using Millrace.Edge.Jobs;
 
 namespace Millrace.Edge.Tests.Admission;
 

@@ -9,10 +9,10 @@ internal static class LogCategories
     /// <summary>Maps the current full name of each moved or renamed class to its original log category.</summary>
     public static IReadOnlyDictionary<string, string> Released { get; } = new Dictionary<string, string>
     {
-        ["Millrace.Edge.Api.Jobs.Cleanup.JobExpiry"] = "Millrace.Edge.Jobs.JobExpiry",
-        ["Millrace.Edge.Api.Jobs.Cleanup.JobSweep"] = "Millrace.Edge.Jobs.JobSweep",
-        ["Millrace.Edge.Api.Jobs.JobAcceptance"] = "Millrace.Edge.Jobs.JobAcceptance",
-        ["Millrace.Edge.Api.Jobs.JobEndpoint"] = "Millrace.Edge.Jobs.JobEndpoint",
+        ["Millrace.Edge.Jobs.Cleanup.JobExpiry"] = "Millrace.Edge.Jobs.JobExpiry",
+        ["Millrace.Edge.Jobs.Cleanup.JobSweep"] = "Millrace.Edge.Jobs.JobSweep",
+        ["Millrace.Edge.Jobs.JobAcceptance"] = "Millrace.Edge.Jobs.JobAcceptance",
+        ["Millrace.Edge.Jobs.JobEndpoint"] = "Millrace.Edge.Jobs.JobEndpoint",
         ["Millrace.Edge.Api.Requests.ApiErrorHandler"] = "Millrace.Edge.Jobs.JobErrorHandler",
         ["Millrace.Edge.Api.Usage.UsageEndpoint"] = "Millrace.Edge.Usage.UsageEndpoint",
         ["Millrace.Edge.Api.Webhooks.DeliveryEndpoint"] = "Millrace.Edge.Webhooks.DeliveryEndpoint",

@@ -1,8 +1,8 @@
 using Millrace.Core.Objects;
-using Millrace.Edge.Api.Jobs;
-using Millrace.Edge.Api.Originals;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Jobs;
+using Millrace.Edge.Originals;
 using Millrace.Queue.Rabbit.Members;
 using Millrace.Worker;
 

@@ -5,9 +5,9 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
-using Millrace.Edge.Api.Jobs;
 using Millrace.Edge.Dispatch;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Jobs;
 
 namespace Millrace.Edge.Internal;
 

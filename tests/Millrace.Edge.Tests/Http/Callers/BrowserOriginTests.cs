@@ -106,7 +106,7 @@ public sealed partial class BrowserOriginTests
         Assert.Equal(
             [
                 "/v1/account/urls:explain", "/v1/account/urls:sign", "/v1/images:convert", "/v1/images:info",
-                Edge.Api.Originals.SignedUploadEndpoint.Path,
+                Edge.Originals.SignedUploadEndpoint.Path,
             ],
             accepted.Order(StringComparer.Ordinal));
     }

@@ -1,0 +1,99 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using System.Text.Unicode;
+using System.Web;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+using Millrace.Core.Originals;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>Reads the path and the conditions of a request for one original.</summary>
+internal static partial class OriginalRequest
+{
+    /// <summary>The path of the collection.</summary>
+    public const string Path = "/v1/originals";
+
+    /// <summary>Returns an error if the path or a conditional header is invalid.</summary>
+    public static Problem? Read(HttpContext context, out string path, out WriteConditions conditions)
+    {
+        var badConditions = ReadConditions(context.Request.Headers, out conditions);
+        // The route value is unusable: Kestrel removes dot segments, and does not distinguish %2F from %252F.
+        var decoded = DecodePath(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
+        path = decoded ?? "";
+        RequestLogData.From(context).Source = OriginalPath.SourcePrefix + path;
+        var reason = decoded is null
+            ? "The path is not percent-encoded UTF-8. Write a percent sign as %25."
+            : OriginalPath.Check(path);
+        return reason is null ? badConditions : BadPath(reason);
+    }
+
+    /// <summary>Returns an error if <c>If-Match</c> or <c>If-None-Match</c> is malformed.</summary>
+    public static Problem? ReadConditions(IHeaderDictionary headers, out WriteConditions conditions)
+    {
+        conditions = WriteConditions.None;
+        if (!TryReadTags(headers.IfMatch, allowsWeak: false, out var match)) return BadTags(HeaderNames.IfMatch);
+        if (!TryReadTags(headers.IfNoneMatch, allowsWeak: true, out var none)) return BadTags(HeaderNames.IfNoneMatch);
+
+        // RFC 9110 requires an invalid date to be ignored.
+        var hasDate = HeaderUtilities.TryParseDate(headers.IfUnmodifiedSince.ToString(), out var since);
+        conditions = new() { IfMatch = match, IfNoneMatch = none, IfUnmodifiedSince = hasDate ? since : null };
+        return null;
+    }
+
+    public static Problem? CheckPath(string path) => OriginalPath.Check(path) is { } reason ? BadPath(reason) : null;
+
+    /// <summary>Returns the hash of the request's idempotency key, or null if it has none.</summary>
+    public static string? HashIdempotencyKey(HttpRequest request) =>
+        request.Headers[IdempotencyKey.Name].ToString() is { Length: > 0 } key ? Hash(key) : null;
+
+    public static string Hash(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
+
+    public static Problem BadPath(string reason) =>
+        Problem.Create(OriginalProblems.BadPath, reason) with { Parameter = "path", ClosesConnection = true };
+
+    public static Problem BadParameter(string parameter, string allowed) =>
+        Problem.Create(ProblemKinds.BadParameter, $"The value of {parameter} must be {allowed}.") with
+        {
+            Parameter = parameter,
+            Allowed = allowed,
+        };
+
+    /// <summary>Returns the URL path of an original.</summary>
+    public static string GetUrl(PathString root, string path) =>
+        $"{root}{Path}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
+
+    private static string? DecodePath(string target)
+    {
+        target = target.Split('?')[0];
+        var start = target.IndexOf(Path + "/", StringComparison.OrdinalIgnoreCase);
+        var encoded = start < 0 ? "" : target[(start + Path.Length + 1)..];
+        if (StrayPercentSign().IsMatch(encoded)) return null;
+        // A plus sign stands for a space only in a query.
+        var bytes = HttpUtility.UrlDecodeToBytes(encoded.Replace("+", "%2B", StringComparison.Ordinal));
+        return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
+    }
+
+    private static bool TryReadTags(StringValues header, bool allowsWeak, out IReadOnlyList<string>? tags)
+    {
+        tags = null;
+        if (header.Count == 0) return true;
+        if (!EntityTagHeaderValue.TryParseStrictList(header!, out var parsed)) return false;
+        tags = [.. parsed.Where(tag => allowsWeak || !tag.IsWeak).Select(tag => tag.Tag.ToString())];
+        return true;
+    }
+
+    private static Problem BadTags(string header) =>
+        BadParameter(header, "* or a list of ETags, each in double quotes") with { ClosesConnection = true };
+
+    [GeneratedRegex("%(?![0-9A-Fa-f]{2})")]
+    private static partial Regex StrayPercentSign();
+}

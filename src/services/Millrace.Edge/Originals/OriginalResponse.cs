@@ -1,0 +1,86 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Api;
+using Millrace.Edge.Http.Problems;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>Writes the API representation of originals, and creates the errors for rejected writes.</summary>
+internal static class OriginalResponse
+{
+    public static Problem PathInUse { get; } = Problem.Create(
+        OriginalProblems.PreconditionFailed,
+        "Another file exists at this path and was not changed. Choose another path, or set overwrite to true.");
+
+    public static Problem StoreFull { get; } =
+        new(ProblemKinds.StoreFull, "The server has no space for the file. Ask the operator to free up disk space.")
+        {
+            RetryAfter = TimeSpan.FromSeconds(5),
+        };
+
+    /// <summary>Responds to a successful upload.</summary>
+    public static Task SendAsync(HttpContext context, StoredOriginal original, bool isNew)
+    {
+        context.Response.Headers.ETag = original.ETag;
+        if (isNew) context.Response.Headers.Location = OriginalRequest.GetUrl(context.Request.PathBase, original.Path);
+        return ApiJson.SendAsync(
+            context, ToDto(original), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+
+    public static OriginalDto ToDto(StoredOriginal original) => new(
+        original.Path, original.Source, original.Bytes, original.Sha256, original.ETag, original.Format,
+        original.ContentType, original.Width, original.Height, original.ModifiedAt)
+    {
+        FocalPoint = original.FocalPoint is { } point ? FocalPointDto.From(point) : null,
+    };
+
+    public static TrashEntryDto ToDto(TrashedOriginal entry, TimeSpan keep) => new(
+        entry.Id, entry.IsReplaced ? "replaced" : "deleted", entry.DeletedAt, entry.DeletedAt + keep,
+        ToDto(entry.Original));
+
+    /// <summary>Returns the error for a write, or null if the write took effect.</summary>
+    public static Problem? ToProblem(WriteResult result, WriteConditions conditions) => result.Status switch
+    {
+        WriteStatus.Written or WriteStatus.Repeated => null,
+        WriteStatus.TooMuchGarbage =>
+            Problem.Create(OriginalProblems.ReplacingTooFast) with { RetryAfter = conditions.Garbage!.Grace },
+        WriteStatus.Damaged => Problem.Create(OriginalProblems.Corrupt),
+        WriteStatus.MayNotReplace => Problem.Create(OriginalProblems.Undecodable),
+        WriteStatus.ClaimTaken => Problem.Create(OriginalProblems.UploadUrlUsed),
+        WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
+        WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
+        WriteStatus.TrashLimitExceeded => Problem.Create(OriginalProblems.TrashLimitExceeded) with
+        {
+            Allowed = string.Create(CultureInfo.InvariantCulture, $"{conditions.TrashBytesMax} bytes in the trash"),
+        },
+        _ => Problem.Create(OriginalProblems.StorageLimitExceeded) with
+        {
+            Allowed = string.Create(CultureInfo.InvariantCulture, $"{conditions.StoredBytesMax} stored bytes"),
+        },
+    };
+
+    /// <summary>Returns whether a smaller trash might let the rejected write succeed.</summary>
+    public static bool IsLackOfSpace(Problem problem) => problem.Kind == OriginalProblems.StorageLimitExceeded
+        || problem.Kind == OriginalProblems.TrashLimitExceeded || problem.Kind == ProblemKinds.StoreFull;
+
+    /// <summary>Adds the size of the trash to an error, and the ways to reduce it.</summary>
+    public static Problem DescribeTrash(Problem problem, TrashSize trash)
+    {
+        var size = string.Create(CultureInfo.InvariantCulture, $"The trash has {trash.Bytes:N0} bytes");
+        if (problem.Kind == OriginalProblems.StorageLimitExceeded)
+        {
+            size += string.Create(
+                CultureInfo.InvariantCulture, $", and counts toward the limit above {trash.AllowanceBytes:N0} bytes");
+        }
+        return problem with
+        {
+            Detail = $"{problem.Detail} {size}. You can empty it or shorten its period in the console, or with "
+                + "'millrace originals trash empty' and 'millrace originals trash keep'.",
+        };
+    }
+
+    public static Problem PreconditionFailed(StoredOriginal? current) => Problem.Create(
+        OriginalProblems.PreconditionFailed,
+        current is null ? "No original exists at this path." : "An original exists at this path and was not changed.");
+}

@@ -1,0 +1,118 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Originals;
+using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Formats.Svg;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>Admits, reads, checks and stores an upload or a copy. A rejected image is never stored.</summary>
+internal sealed class OriginalUploader(
+    OriginalWriter writer, BodyReader body, AdmissionGate gate, UploadCheck check, OriginalLibraries libraries,
+    NamedSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
+{
+    /// <summary>Stores the request body for the authenticated caller and responds, or returns an error.</summary>
+    public async Task<Problem?> UploadAsync(HttpContext context, UploadOrder order)
+    {
+        var (media, length) = (MediaKinds.From(context.Request), context.Request.ContentLength);
+        if (media == MediaKind.Unsupported)
+            return Problem.Create(ProblemKinds.UnsupportedMediaType) with { ClosesConnection = true };
+        if (media == MediaKind.Raw && length > order.BytesMax) return HashedBuffer.TooManyBytes(order.BytesMax);
+        using var admitted = gate.Enter(
+            AuthenticatedCaller.From(context).Caller, Lane.Bulk, length ?? HashedBuffer.InitialBytes,
+            AdmissionGate.UnlimitedWait, out var refusal);
+        if (admitted is null) return refusal;
+        using var digests = new BodyDigests(context.Request);
+        var reading = await body.ReadAsync(context, media, admitted, order.BytesMax);
+        using var upload = reading.Value;
+        if (upload is null) return reading.Error;
+        if (!digests.Match()) return Problem.Create(OriginalProblems.DigestMismatch);
+        return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
+    }
+
+    /// <summary>Stores any image that a job could name as its source and responds, or returns an error.</summary>
+    public async Task<Problem?> CopyAsync(HttpContext context, string source, UploadOrder order)
+    {
+        using var admitted = gate.Enter(
+            AuthenticatedCaller.From(context).Caller, Lane.Bulk, HashedBuffer.InitialBytes,
+            AdmissionGate.UnlimitedWait, out var refusal);
+        if (admitted is null) return refusal;
+        using var deadline = new RequestDeadline(
+            convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
+        var reading = await sources.ReadAsync(context, source, admitted, deadline);
+        using var upload = reading.Value;
+        if (upload is null) return reading.Error;
+        order = order with { IsCopyOfOriginal = OriginalPath.FromSource(source) is not null };
+        return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
+    }
+
+    private async Task<Problem?> StoreAsync(HttpContext context, UploadOrder order, Upload upload, ImageLimits limits)
+    {
+        var probed = Probe(upload, limits, order.Rules);
+        if (!probed.IsSuccess) return CurlHint.Append(context.Request, probed.Error);
+        if (order.Rules.RemoveLocation) upload.RemoveLocation();
+        var isStored = order.IsCopyOfOriginal || await IsStoredAsync(context, order.Path, upload);
+        var verdict = isStored ? UploadVerdict.Decodable : await check.RunAsync(context, upload, probed.Value, limits);
+        if (!verdict.IsSuccess) return CurlHint.Append(context.Request, verdict.Error);
+        var request = OriginalRequest.HashIdempotencyKey(context.Request);
+        var original = Describe(order.Path, upload, probed.Value) with { Request = request };
+        var reason = order.AllowsUndecodable ? null : verdict.Value.UndecodableReason;
+        var conditions = order.Conditions with { MayReplace = reason is null };
+        var problem = await writer.PutAsync(context, original, conditions, order.Claim);
+        return problem?.Kind == OriginalProblems.Undecodable ? Problem.Create(problem.Kind, reason!) : problem;
+    }
+
+    private static Result<ImageHeader, Problem> Probe(Upload upload, ImageLimits limits, UploadRules rules)
+    {
+        if (!upload.Watermark.IsEmpty)
+            return Problem.Create(ProblemKinds.BadMultipart, "An original cannot include a watermark field.");
+        var source = SourceCheck.Check(upload.Source.Span, 1, limits);
+        if (source.Failure is { } failure) return Problem.Create(ProblemKinds.FromFailure(failure), source.Reason);
+        if (rules.Check(source.Header!) is { } forbidden) return forbidden;
+        return source.Header!;
+    }
+
+    private async Task<bool> IsStoredAsync(HttpContext context, string path, Upload upload)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var current = await libraries.Select(caller).FindAsync(caller.Tenant, path, context.RequestAborted);
+        return current?.Sha256 == Convert.ToHexStringLower(upload.SourceHash);
+    }
+
+    private static OriginalUpload Describe(string path, Upload upload, ImageHeader header)
+    {
+        // The media type of SVG does not apply to an SVGZ file.
+        var type = Gzip.Matches(upload.Source.Span) ? "application/gzip" : header.Format.MediaType();
+        var shape = ShapeProbe.AddShape(header, upload.Source.Span).Shape ?? new(header.Width, header.Height);
+        var (width, height) = shape.GetUprightSize();
+        return new(path, upload.Source, header.Format.Name(), type, width, height)
+        {
+            Hash = upload.SourceHash,
+            FocalPoint = upload.FocalPoint,
+        };
+    }
+}
+
+/// <summary>Where and under which restrictions an upload is stored.</summary>
+/// <param name="BytesMax">A limit on the size of the file, in addition to the plan's.</param>
+/// <param name="Claim">The claim of a single-use upload URL, or null.</param>
+internal sealed record UploadOrder(
+    string Path, WriteConditions Conditions, UploadRules Rules, long BytesMax = long.MaxValue,
+    UploadClaim? Claim = null)
+{
+    /// <summary>Whether a file that this server cannot decode may replace an original.</summary>
+    public bool AllowsUndecodable { get; init; }
+
+    /// <summary>Whether the file is one of the tenant's originals, which needs no check.</summary>
+    public bool IsCopyOfOriginal { get; init; }
+}

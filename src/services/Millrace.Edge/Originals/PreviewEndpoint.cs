@@ -1,0 +1,84 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
+using Millrace.Originals;
+using Millrace.Urls;
+using Millrace.Urls.Mounting;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>
+/// Handles <c>GET /v1/originals:preview</c>. A preview is cached, purged and metered like the result of an image URL,
+/// but is authorized by an API key, and does not depend on the tenant's dialects and presets.
+/// </summary>
+internal sealed class PreviewEndpoint(
+    ApiErrorHandler errors, OriginalLibraries libraries, ImageUrlHandler images, ImageLimits limits)
+{
+    private static readonly Dictionary<string, Transform> Sizes = new(StringComparer.Ordinal)
+    {
+        ["small"] = TransformParser.Parse("width=400&height=300&fit=cover&format=webp&frames=1").Value!.Transform,
+        ["large"] = TransformParser.Parse("width=1600&height=1200&format=webp&frames=1").Value!.Transform,
+    };
+
+    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, ServeAsync);
+
+    private async Task<Problem?> ServeAsync(HttpContext context)
+    {
+        if (CallerGate.Check(context, KeyScopes.Convert) is { } forbidden) return forbidden;
+        var (caller, query) = (AuthenticatedCaller.From(context).Caller, context.Request.Query);
+        if (!Sizes.TryGetValue((string?)query["size"] ?? "small", out var transform))
+            return OriginalRequest.BadParameter("size", "small or large");
+        var library = libraries.Select(caller);
+        var isTrashed = query.ContainsKey("id");
+        var (original, problem) = isTrashed
+            ? await FindInTrashAsync(library, caller.Tenant, query, context.RequestAborted)
+            : await FindAsync(library, caller.Tenant, query["path"].ToString(), context.RequestAborted);
+        if (original is null) return problem;
+        var owner = new OwnerPolicy(
+            caller, MountPolicy.Closed, SourcePolicy.ForTenant([], null),
+            PlanErrors.GetEffectiveLimits(limits, caller.Limits), Fallback: null);
+        var url = new ImageUrl
+        {
+            Source = original.Source,
+            Transform = transform,
+            Format = ImageFormat.Webp,
+            // The deletion has purged the file's results, and no purge follows when the file leaves the trash.
+            BypassesCache = isTrashed,
+        };
+        var request = new ImageRequest(owner, url, Accept: "", Vary: "")
+        {
+            IsPrivate = true,
+            Original = new(library, caller.Tenant, original),
+        };
+        await images.RespondAsync(context, new(request, CacheKey.Compute(request)));
+        return null;
+    }
+
+    // This read also refreshes the version that image URLs use, which can lag behind a write on another edge.
+    private static async Task<(StoredOriginal?, Problem?)> FindAsync(
+        OriginalLibrary library, string tenant, string path, CancellationToken cancellationToken)
+    {
+        if (OriginalRequest.CheckPath(path) is { } invalid) return (null, invalid);
+        var original = await library.ResolveAsync(tenant, path, cancellationToken);
+        return (original, original is null ? Problem.Create(OriginalProblems.NotFound) : null);
+    }
+
+    private static async Task<(StoredOriginal?, Problem?)> FindInTrashAsync(
+        OriginalLibrary library, string tenant, IQueryCollection query, CancellationToken cancellationToken)
+    {
+        var id = query["id"].ToString();
+        if (!TrashedOriginal.IsId(id) || query.ContainsKey("path"))
+            return (null, OriginalRequest.BadParameter("id", "the ID of an entry in the trash, without a path"));
+        var page = await library.Trash.ListAsync(tenant, new() { Id = id }, cancellationToken);
+        return page.Entries is [var entry]
+            ? (entry.Original, null)
+            : (null, Problem.Create(OriginalProblems.NotInTrash));
+    }
+}

@@ -1,0 +1,53 @@
+using System.ComponentModel;
+using System.ComponentModel.DataAnnotations;
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Identity;
+using Millrace.Core.Originals;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Http.Callers;
+using Millrace.Imaging.Formats;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
+internal sealed class SignUploadEndpoint(
+    OriginalActions actions, UploadTokens tokens, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
+{
+    public const string Path = OriginalRequest.Path + ":sign-upload";
+
+    public Task HandleAsync(HttpContext context) => actions.HandleAsync<SignUploadRequest>(context, SignAsync);
+
+    private async Task<Problem?> SignAsync(HttpContext context, SignUploadRequest request)
+    {
+        var caller = AuthenticatedCaller.From(context).Caller;
+        var grant = new UploadGrant(
+            caller.Tenant, caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(context).ToString(), request.Path,
+            Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
+            time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite,
+            new(request.GetFormatNames(), request.PixelsMax, request.RemoveLocation),
+            request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null);
+        var token = await tokens.ProtectAsync(grant, context.RequestAborted);
+        await ApiJson.SendAsync(context, new SignedUploadDto(
+            GetUrl(context.Request, token), HttpMethods.Put, grant.Path, OriginalPath.SourcePrefix + grant.Path,
+            grant.BytesMax, grant.ExpiresAt));
+        return null;
+    }
+
+    // The caller may have used an internal address, so the region's public URL is preferred.
+    private string GetUrl(HttpRequest request, string token)
+    {
+        var target = $"{SignedUploadEndpoint.Path}?{SignedUploadEndpoint.Token}={token}";
+        return regions.Regions.FirstOrDefault(region => region.Name == regions.LocalName) is { } local
+            ? JobRegions.GetUrl(local, target)
+            : $"{request.Scheme}://{request.Host}{request.PathBase}{target}";
+    }
+}
+
+internal sealed record SignedUploadDto(
+    [property: Description("The URL to which the file is sent, without an API key.")] string Url,
+    [property: AllowedValues("PUT")] string Method,
+    string Path,
+    [property: Description("The source URL of the original after the upload.")] string Source,
+    long BytesMax,
+    DateTimeOffset ExpiresAt);

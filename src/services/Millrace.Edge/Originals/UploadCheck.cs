@@ -1,0 +1,140 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Tickets;
+using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Conversion;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Telemetry;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Transforms;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>Decodes all frames and pages of an upload, because it can replace an only copy. Thread-safe.</summary>
+internal sealed class UploadCheck(
+    IConverter converter, AdmissionGate gate, AnnouncedKernels kernels, IOptions<ConvertOptions> options,
+    TimeProvider time)
+{
+    private const int PagesMax = 100;
+
+    private static readonly Transform Thumbnail = new() { Width = 16, Height = 16, Format = ImageFormat.Jpeg };
+
+    // Checks wait here instead of in the heavy lane, where they would delay the image URLs that use that lane.
+    private readonly FairLimiter _slots = new(1);
+
+    /// <returns>An error if the file is damaged or too long, or if no kernel was available to check it.</returns>
+    public async Task<Result<UploadVerdict, Problem>> RunAsync(
+        HttpContext context, Upload upload, ImageHeader header, ImageLimits limits)
+    {
+        if (Truncation.IsCertain(upload.Source.Span, header.Format)) return Truncated(header);
+
+        // An image URL uses all frames of an animation, but only one page of a document.
+        var allFrames = SourceCheck.Check(header, header.Frames, limits);
+        if (allFrames.Failure is { } excess && header.Format.Info().MayBeAnimated)
+            return Problem.Create(ProblemKinds.FromFailure(excess), allFrames.Reason);
+        var outcome = await DecodeAsync(context, upload, header, allFrames);
+        if (outcome?.Failure is { } failure) return JudgeFailure(upload, header, outcome, failure);
+        return Truncation.IsUndetectable(upload.Source.Span, header.Format)
+            ? new UploadVerdict($"Only the first frame of a {header.Format.Title()} animation can be decoded.")
+            : UploadVerdict.Decodable;
+    }
+
+    private Result<UploadVerdict, Problem> JudgeFailure(
+        Upload upload, ImageHeader header, ConversionOutcome outcome, ConversionFailure failure)
+    {
+        var problem = ConversionProblems.Create(ProblemKinds.FromFailure(failure), header, outcome.Reason);
+        if (failure == ConversionFailure.Damaged) return problem;
+        if (failure.Kind() == FailureKind.Service)
+            return problem with { RetryAfter = outcome.RetryAfter ?? gate.RetryAfter() };
+        if (EndMarker.IsMissing(upload.Source.Span, header.Format)) return Truncated(header);
+        return new UploadVerdict(outcome.Reason);
+    }
+
+    // Returns the first failure, or null if there is none.
+    private async Task<ConversionOutcome?> DecodeAsync(
+        HttpContext context, Upload upload, ImageHeader header, SourceCheckResult allFrames)
+    {
+        var transforms = allFrames.Failure is null ? GetTransforms(header) : [Thumbnail];
+        try
+        {
+            using var slot = await EnterAsync(context);
+            foreach (var transform in transforms)
+            {
+                var outcome = await ConvertAsync(context, upload, header, transform);
+                if (outcome.Image is null) return outcome;
+                outcome.Image.Dispose();
+            }
+        }
+        catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            return ConversionOutcome.From(
+                ConversionFailure.QueueDeadline, "The file was not stored, because it could not be checked in time.");
+        }
+        return allFrames.Failure is { } failure ? ConversionOutcome.From(failure, allFrames.Reason) : null;
+    }
+
+    private static List<Transform> GetTransforms(ImageHeader header)
+    {
+        // The fast path's decoder accepts corrupt AVIF data that fails in other conversions.
+        if (header is { Format: ImageFormat.Avif, Frames: 1 }) return [Thumbnail with { Format = ImageFormat.Png }];
+        if (header.Frames == 1) return [Thumbnail];
+        if (header.Format.Info().MayBeAnimated) return [Thumbnail with { Format = ImageFormat.Gif }];
+
+        // A long document would exceed the time limit of one conversion.
+        var pagesPerStep = (int)Math.Clamp(LaneSelector.QuickPixelsMax / header.PixelsPerFrame, 1, PagesMax);
+        var steps = Enumerable.Range(0, header.Frames).Chunk(pagesPerStep);
+        return [.. steps.Select(pages => Thumbnail with { Page = pages[0], Pages = pages.Length })];
+    }
+
+    private async Task<FairPermit> EnterAsync(HttpContext context)
+    {
+        // A tenant gets half of the capacity.
+        _slots.Resize(2L * LaneScheduler.GetSlowSlotLimit(kernels() ?? 1));
+        using var deadline = StartDeadline(context);
+        return await _slots.EnterAsync(ApiErrorHandler.GetTenant(context), 1, deadline.Token);
+    }
+
+    private async Task<ConversionOutcome> ConvertAsync(
+        HttpContext context, Upload upload, ImageHeader header, Transform transform)
+    {
+        var order = new ConversionOrder
+        {
+            Id = Guid.CreateVersion7(time.GetUtcNow()),
+            Tenant = ApiErrorHandler.GetTenant(context),
+            Request = new ConversionRequest(upload.Source, transform),
+            ContentHash = Convert.ToHexStringLower(upload.SourceHash),
+            Header = header,
+            Remaining = options.Value.RequestTimeout,
+            Trace = EdgeActivities.GetTraceParent(context.Request),
+            KeepSource = upload.Abandon,
+            IsBackground = true,
+        };
+        using var deadline = StartDeadline(context);
+        try
+        {
+            return await converter.ConvertAsync(order, deadline.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            upload.Abandon();
+            throw;
+        }
+    }
+
+    private RequestDeadline StartDeadline(HttpContext context) =>
+        new(options.Value.RequestTimeout, time, context.RequestAborted, CancellationToken.None);
+
+    private static Problem Truncated(ImageHeader header) =>
+        Problem.Create(ProblemKinds.Damaged, $"The {header.Format.Title()} file is truncated.");
+}
+
+/// <summary>The result of a check that has found no damage.</summary>
+/// <param name="UndecodableReason">Why this server cannot decode the whole file, or null if it can.</param>
+internal sealed record UploadVerdict(string? UndecodableReason)
+{
+    public static UploadVerdict Decodable { get; } = new(UndecodableReason: null);
+}

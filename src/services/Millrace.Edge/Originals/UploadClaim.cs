@@ -1,0 +1,64 @@
+using System.Globalization;
+using Millrace.Core.Objects;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>
+/// The object that marks a single-use upload URL as used. It contains the file's hash until the file is stored, so that
+/// only this file can be sent again, and is empty afterward. Keys sort by the URL's expiration.
+/// </summary>
+internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
+{
+    private const string Prefix = "original-upload-claims/";
+
+    // Covers uploads that are still in progress, and differences between the edges' clocks.
+    private static readonly TimeSpan Keep = TimeSpan.FromDays(1);
+
+    private readonly ObjectKey _key = GetKey(id, expiresAt);
+
+    public static async Task DeleteExpiredAsync(
+        IObjectStore store, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var end = GetKey(Guid.Empty, time.GetUtcNow() - Keep);
+        var expired = store.ListAsync(Prefix, null, cancellationToken).TakeWhile(head => head.Key.CompareTo(end) < 0);
+        await foreach (var head in expired) await store.DeleteAsync(head.Key, cancellationToken);
+    }
+
+    /// <summary>Stores an upload, unless the URL has been used for another file.</summary>
+    public async Task<WriteResult> PutAsync(
+        OriginalLibrary library, string tenant, OriginalUpload upload, WriteConditions conditions)
+    {
+        var (store, none) = (library.Store, CancellationToken.None);
+
+        // A claim is never released, so an upload that would be rejected must not take it.
+        var expected = await library.PredictAsync(tenant, upload, conditions, none);
+        if (!expected.IsAccepted && await store.HeadAsync(_key, none) is null) return expected;
+        if (!await TryTakeAsync(store, upload.Hash!)) return await RepeatAsync(library, tenant, upload);
+        var result = await library.PutAsync(tenant, upload, conditions, none);
+        if (result.IsAccepted) await store.PutAsync(_key, Stream.Null, 0, PutMode.Replace, none);
+        return result;
+    }
+
+    // Returns true for only one file, on any edge.
+    private async Task<bool> TryTakeAsync(IObjectStore store, byte[] hash)
+    {
+        if (await store.PutAsync(_key, hash, PutMode.Create, CancellationToken.None) == PutOutcome.Stored) return true;
+        await using var claim = await store.GetAsync(_key, null, CancellationToken.None);
+        if (claim?.Head.Length != hash.Length) return false;
+        var claimed = new byte[hash.Length];
+        await claim.Content.ReadExactlyAsync(claimed);
+        return claimed.SequenceEqual(hash);
+    }
+
+    // A used URL still accepts the file that it has stored, because the response may have been lost.
+    private static async Task<WriteResult> RepeatAsync(OriginalLibrary library, string tenant, OriginalUpload upload)
+    {
+        var current = await library.FindAsync(tenant, upload.Path, CancellationToken.None);
+        var isStored = current?.Sha256 == Convert.ToHexStringLower(upload.Hash!);
+        return new(isStored ? WriteStatus.Repeated : WriteStatus.ClaimTaken, current, current);
+    }
+
+    private static ObjectKey GetKey(Guid id, DateTimeOffset expiresAt) => ObjectKey.Parse(
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{expiresAt.ToUnixTimeSeconds():D12}.{id:N}"));
+}

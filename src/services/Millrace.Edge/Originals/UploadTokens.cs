@@ -1,0 +1,86 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Millrace.Core.Objects;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>What a signed upload URL permits.</summary>
+/// <param name="KeyHash">The hash of the API key that requested the URL, or null if keys are disabled.</param>
+/// <param name="Overwrite">Whether the upload may replace an existing original.</param>
+/// <param name="SingleUse">The ID of a URL that accepts only one upload, or null.</param>
+internal sealed record UploadGrant(
+    string Tenant, string? KeyHash, string Path, long BytesMax, DateTimeOffset ExpiresAt, bool Overwrite,
+    UploadRules? Rules = null, Guid? SingleUse = null)
+{
+    public UploadOrder ToOrder(WriteConditions conditions) => new(
+        Path, Overwrite ? conditions : conditions with { IfNoneMatch = [WriteConditions.Any] }, Rules ?? new(),
+        BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null);
+}
+
+/// <summary>
+/// Converts grants to tokens and back. A token is encrypted and authenticated with AES-GCM, so it reveals nothing and
+/// cannot be altered. The secret is created in the object store on first use, so all edges share it. Thread-safe.
+/// </summary>
+internal sealed class UploadTokens(OriginalLibraries libraries)
+{
+    public static readonly ObjectKey SecretKey = ObjectKey.Parse("original-upload-secret");
+
+    private const int SecretBytes = 32;
+    private const int NonceBytes = 12;
+    private const int TagBytes = 16;
+
+    // Without relaxed escaping, a long non-ASCII path would exceed the limit on the length of a URL.
+    private static readonly UploadGrantJson Json =
+        new(new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+
+    private volatile byte[]? _secret;
+
+    /// <exception cref="ObjectStoreException">The secret cannot be read.</exception>
+    public async Task<string> ProtectAsync(UploadGrant grant, CancellationToken cancellationToken)
+    {
+        using var cipher = new AesGcm(_secret ??= await LoadSecretAsync(cancellationToken), TagBytes);
+        var text = JsonSerializer.SerializeToUtf8Bytes(grant, Json.UploadGrant);
+        var token = RandomNumberGenerator.GetBytes(NonceBytes + text.Length + TagBytes);
+        cipher.Encrypt(token.AsSpan(..NonceBytes), text, token.AsSpan(NonceBytes..^TagBytes), token.AsSpan(^TagBytes));
+        return Base64Url.EncodeToString(token);
+    }
+
+    /// <summary>Returns the grant, which may have expired, or null if the token is not authentic.</summary>
+    /// <exception cref="ObjectStoreException">The secret cannot be read.</exception>
+    public async Task<UploadGrant?> UnprotectAsync(string encoded, CancellationToken cancellationToken)
+    {
+        if (!Base64Url.IsValid(encoded, out var length) || length <= NonceBytes + TagBytes) return null;
+        using var cipher = new AesGcm(_secret ??= await LoadSecretAsync(cancellationToken), TagBytes);
+        var (token, text) = (Base64Url.DecodeFromChars(encoded), new byte[length - NonceBytes - TagBytes]);
+        try
+        {
+            cipher.Decrypt(
+                token.AsSpan(..NonceBytes), token.AsSpan(NonceBytes..^TagBytes), token.AsSpan(^TagBytes), text);
+            return JsonSerializer.Deserialize(text, Json.UploadGrant);
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            return null;
+        }
+    }
+
+    // If regions share a store, the secret is kept there, so a URL is valid in each of them.
+    private async Task<byte[]> LoadSecretAsync(CancellationToken cancellationToken)
+    {
+        var (store, secret) = (libraries.All[^1].Store, RandomNumberGenerator.GetBytes(SecretBytes));
+        if (await store.PutAsync(SecretKey, secret, PutMode.Create, cancellationToken) == PutOutcome.Stored)
+            return secret;
+        await using var stored = await store.GetAsync(SecretKey, null, cancellationToken);
+        if (stored?.Head.Length != SecretBytes)
+            throw new ObjectStoreException(ObjectStoreFault.Broken, $"The object '{SecretKey}' is corrupt. Delete it.");
+        await stored.Content.ReadExactlyAsync(secret, cancellationToken);
+        return secret;
+    }
+}
+
+[JsonSerializable(typeof(UploadGrant))]
+internal sealed partial class UploadGrantJson : JsonSerializerContext;
