@@ -1,5 +1,6 @@
 using Millrace.Core.Identity;
-using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;

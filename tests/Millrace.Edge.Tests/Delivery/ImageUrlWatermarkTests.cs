@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
-using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Pipeline;
 using Millrace.Imaging.Conversions;
 using Millrace.Urls;
 

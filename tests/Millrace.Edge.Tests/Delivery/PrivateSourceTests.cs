@@ -1,6 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
-using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
+using Millrace.Edge.Delivery.Pipeline;
+using Millrace.Edge.Delivery.Requests;
+using Millrace.Edge.Delivery.Responses;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Urls.Mounting;
 using static Millrace.Edge.Tests.Delivery.CachingEdge;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Pipeline;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Urls;
 using Millrace.Urls.Imgproxy;

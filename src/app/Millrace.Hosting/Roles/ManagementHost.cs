@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
+using Millrace.Edge.Delivery.Pipeline;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Imgproxy;

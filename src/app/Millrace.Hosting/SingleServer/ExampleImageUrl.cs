@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Signing;
 using Millrace.Urls;

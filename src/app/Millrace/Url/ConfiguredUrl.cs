@@ -1,6 +1,7 @@
 using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Hosting;
 using Millrace.Hosting.Imgproxy;

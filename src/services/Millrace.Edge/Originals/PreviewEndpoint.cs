@@ -3,6 +3,8 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;

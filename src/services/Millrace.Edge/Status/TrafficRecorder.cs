@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Millrace.Core.Availability;
 using Millrace.Core.Status;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Health;
 

@@ -9,6 +9,7 @@ using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Owners;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Urls;

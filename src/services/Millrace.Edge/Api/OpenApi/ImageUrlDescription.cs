@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Delivery.Pipeline;
+using Millrace.Edge.Delivery.Responses;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;

@@ -1,6 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>
 /// The default watermark for image URLs. Set at most one property. Configuration section: <c>Pictures:Watermark</c>.

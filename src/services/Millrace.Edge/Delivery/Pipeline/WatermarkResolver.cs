@@ -4,12 +4,13 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.PurgeState;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>
 /// Loads the watermark image of a request. The watermark's hash is part of the cache key, so even a cache hit needs it.

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Options;
+using Millrace.Edge.Delivery.Owners;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Telemetry;
@@ -10,7 +11,7 @@ using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Requests;
 
 /// <summary>
 /// Turns an HTTP request into an <see cref="ImageRequest"/>, after verifying its signature and expiration.

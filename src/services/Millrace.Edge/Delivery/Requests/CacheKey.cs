@@ -6,7 +6,7 @@ using System.Text.Json.Serialization;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Requests;
 
 /// <summary>
 /// Computes cache keys by serializing the whole request, so a new URL option is part of the key unless it is explicitly

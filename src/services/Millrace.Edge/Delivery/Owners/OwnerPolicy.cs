@@ -4,7 +4,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Owners;
 
 /// <summary>
 /// All rules that apply to the URLs of one owner, which is either a tenant or the server itself. The policy is resolved

@@ -1,12 +1,14 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Pipeline;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Responses;
 
 /// <summary>Meters a result and sends it. Usage is recorded before the first byte of the response.</summary>
 internal sealed class ImageResponder(

@@ -1,8 +1,9 @@
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>The outcome of an image request. Disposing it releases the body.</summary>
 internal abstract class ImageResult : IDisposable

@@ -5,7 +5,7 @@ using Millrace.Urls;
 using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Owners;
 
 /// <summary>The part of an <see cref="OwnerPolicy"/> that changes only with the owner's settings.</summary>
 internal sealed record OwnerMount(MountPolicy Policy, SourcePolicy Sources, string? Fallback);

@@ -1,6 +1,7 @@
 using Millrace.Core.Buffers;
+using Millrace.Edge.Delivery.Owners;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Requests;
 
 /// <summary>
 /// Remembers recently parsed requests, because verifying a URL, parsing it and computing its cache key would otherwise

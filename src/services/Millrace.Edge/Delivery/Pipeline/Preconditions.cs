@@ -2,9 +2,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Http.Problems;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>The validators of a conditional request (RFC 9110, section 13).</summary>
 internal readonly record struct Preconditions(

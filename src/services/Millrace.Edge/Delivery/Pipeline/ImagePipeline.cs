@@ -4,6 +4,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.PurgeState;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
@@ -11,7 +12,7 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>The input of the pipeline.</summary>
 /// <param name="Key">The cache key of the request.</param>

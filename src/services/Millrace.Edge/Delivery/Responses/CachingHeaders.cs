@@ -1,9 +1,11 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Pipeline;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Responses;
 
 /// <summary>The response headers that tell browsers and CDNs how long they may use an image.</summary>
 internal static class CachingHeaders

@@ -2,8 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Requests;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>
 /// Refreshes stale cache entries in the background. If the source has changed, the new conversion is billed.

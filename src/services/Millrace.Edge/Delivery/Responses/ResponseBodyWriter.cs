@@ -8,7 +8,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Responses;
 
 /// <summary>
 /// Sends response bodies. A body holds memory or a connection that other requests may be waiting for. If a client is

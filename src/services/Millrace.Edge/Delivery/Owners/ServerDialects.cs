@@ -6,7 +6,7 @@ using Millrace.Urls;
 using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Owners;
 
 /// <summary>The dialects of the server's own URLs, as configured in the settings.</summary>
 public sealed partial class ServerDialects

@@ -4,7 +4,7 @@ using Millrace.Edge.Admission.State;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Sources;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>
 /// Limits how far downloads run ahead of the kernels, so that a burst of requests waits without its sources in memory.

@@ -2,12 +2,14 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Objects;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Pipeline;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Urls;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Responses;
 
 /// <summary>The response headers of image URLs, except for those in <see cref="CachingHeaders"/>.</summary>
 internal static class ImageResponseHeaders

@@ -9,7 +9,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Owners;
 
 /// <summary>A request target with its owner.</summary>
 /// <param name="Target">The raw request target, without path prefixes and the tenant prefix.</param>

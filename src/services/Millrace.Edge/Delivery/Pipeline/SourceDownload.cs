@@ -1,7 +1,7 @@
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Formats;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>The result of a fetch, together with its memory reservation. Disposing it releases both.</summary>
 internal sealed class SourceDownload(SourceFetchResult result, ByteReservation reservation) : IDisposable

@@ -3,7 +3,7 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Requests;
 
 /// <summary>Enforces <see cref="ImageServingOptions.Secret"/>.</summary>
 internal sealed class ImageUrlSecret(IOptions<ImageServingOptions> options)

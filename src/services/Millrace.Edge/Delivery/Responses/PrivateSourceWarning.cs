@@ -1,9 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Responses;
 
 /// <summary>
 /// Tells the operator once that an origin prevents caching. Many web frameworks send <c>private</c> by default, and

@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Urls;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Requests;
 
 /// <summary>
 /// The client hints that describe how a browser will display an image. Options in the URL take precedence over them.

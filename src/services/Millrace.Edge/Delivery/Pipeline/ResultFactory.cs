@@ -1,13 +1,14 @@
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Svg;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>Creates results and their ETags from cache entries, conversions and unprocessed sources.</summary>
 internal sealed class ResultFactory(IOptions<ConvertOptions> convert, IOptions<ImageInfoOptions> info)

@@ -1,7 +1,8 @@
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Responses;
 
 /// <summary>The time for which browsers and CDNs may use an image without asking again.</summary>
 /// <param name="Directive">A further Cache-Control directive, or an empty string.</param>

@@ -1,5 +1,6 @@
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
+using Millrace.Edge.Delivery.Owners;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Conversions;
@@ -9,7 +10,7 @@ using Millrace.Imaging.Transforms;
 using Millrace.Urls;
 using Millrace.Urls.Mounting;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Requests;
 
 /// <summary>A parsed and authorized request for an image or for its metadata.</summary>
 /// <param name="Accept">The negotiable formats that the client accepts, as a normalized Accept header.</param>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
+using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
@@ -10,7 +11,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Urls;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>Probes a fetched source, and converts it through the same stage as an uploaded image.</summary>
 internal sealed class ImageProcessor(

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.PurgeState;
 
-namespace Millrace.Edge.Delivery;
+namespace Millrace.Edge.Delivery.Pipeline;
 
 /// <summary>
 /// Runs the pipeline once for identical concurrent requests. The work is canceled when its last request leaves. A
