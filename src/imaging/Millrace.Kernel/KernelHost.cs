@@ -1,5 +1,4 @@
 using System.Reflection;
-using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Kernel.Conversion;
@@ -31,10 +30,6 @@ public static class KernelHost
     /// <summary>The exit code for a frame protocol violation by the worker (EX_PROTOCOL in sysexits.h).</summary>
     public const int ExitProtocol = 76;
 
-    // How long a kernel must be idle before it releases memory. This is longer than the usual gap between two requests
-    // to the same kernel under load.
-    private static readonly TimeSpan IdleBeforeTrim = TimeSpan.FromSeconds(1);
-
     /// <summary>Runs a kernel on the socket at file descriptor 0 until the worker closes it.</summary>
     /// <param name="arguments">The output of <see cref="KernelSettings.ToArguments"/>.</param>
     /// <param name="onImage">
@@ -62,39 +57,7 @@ public static class KernelHost
         FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
         missing.AddRange(KernelSandbox.Enable());
         channel.SendHello(new KernelHello(DescribeBuild(), missing) { CodecProblems = OptionalCodecs.Problems });
-        return Serve(channel, converter, settings, onImage);
-    }
-
-    private static int Serve(
-        FrameChannel channel, Converter converter, KernelSettings settings, Action<ReadOnlyMemory<byte>>? onImage)
-    {
-        while (true)
-        {
-            var received = channel.Receive(settings.Limits.BytesMax);
-            if (received.Request is null) return received.Closed ? 0 : ExitProtocol;
-            var (request, isLarge) = (received.Request, false);
-            using (var pixels = request.Further.Count > 0 ? new DecodeCache() : null)
-            {
-                foreach (var transform in request.Further.Prepend(request.Transform))
-                {
-                    ResourceLimits.AllowCpuSeconds(settings.CpuSecondsMax);
-                    onImage?.Invoke(request.Source);
-                    var outcome = converter.Convert(request with { Transform = transform }, pixels);
-                    SendOutcome(channel, received.Sequence, outcome);
-                    isLarge |= ConverterMemory.IsLarge(request, outcome.Image);
-                }
-            }
-            if (isLarge) ConverterMemory.Trim();
-            // Release memory only when idle, because reacquiring the pages from the operating system takes as long as
-            // decoding an AVIF.
-            if (!StandardInput.WaitForInput(IdleBeforeTrim)) ConverterMemory.Release();
-        }
-    }
-
-    private static void SendOutcome(FrameChannel channel, ulong sequence, ConversionOutcome outcome)
-    {
-        if (outcome.Image is { } image) channel.SendImage(sequence, image);
-        else channel.SendFailure(sequence, outcome.Failure!.Value, outcome.Reason);
+        return RequestLoop.Run(channel, converter, settings, onImage);
     }
 
     private static string DescribeBuild()
