@@ -57,7 +57,8 @@ internal sealed class WatermarkResolver(
     {
         var isIgnored = request.Owner.Rules.IgnoredOptions.Contains("watermark");
         if (!isIgnored) return (request, ImageUrlProblems.ForMissingWatermark());
-        var transform = CanonicalTransform.Normalize(request.Url.Transform with { Watermark = null });
+        var texts = request.Url.Transform.GetWatermarks().Where(mark => mark.IsText);
+        var transform = CanonicalTransform.Normalize(request.Url.Transform.WithWatermarks(texts));
         return (request with { Url = request.Url with { Transform = transform, DependsOnSettings = true } }, null);
     }
 
