@@ -37,12 +37,7 @@ internal static class DrillCommand
         Description = "Print the latest result of each drill on this machine. Runs no drills.",
     };
 
-    private static readonly Option<bool> Writes = new("--guarantees")
-    {
-        Description = "Write the list of drills to docs/internals/drills.md. Runs no drills.",
-    };
-
-    private static readonly Option<bool> Lists = new("--list") { Description = "List the drills." };
+    private static readonly Option<bool> Lists = new("--list") { Description = "List each drill's guarantee." };
 
     private static readonly Option<bool> Short = new("--short")
     {
@@ -75,7 +70,7 @@ internal static class DrillCommand
             "Inject faults into a region of real processes and verify its guarantees. Exits with 1 if a drill failed, "
             + "or with 3 if none failed but a result is unknown.")
         {
-            Names, Seed, Minutes, Jobs, Reports, Writes, Lists, Short, Sabotage, Results, Root,
+            Names, Seed, Minutes, Jobs, Reports, Lists, Short, Sabotage, Results, Root,
         };
         root.SetAction(RunAsync);
         return root;
@@ -92,12 +87,6 @@ internal static class DrillCommand
         }
         var drills = Path.Combine(root, "artifacts/drills");
         var table = new RunTable(Path.Combine(drills, "runs.jsonl"));
-        if (parsed.GetValue(Writes))
-        {
-            var page = Path.Combine(root, "docs/internals/drills.md");
-            Guarantees.Write(page, Guarantees.CreateTable(AllDrills.List));
-            return 0;
-        }
         if (parsed.GetValue(Reports))
         {
             Console.Out.Write(Report.Markdown(AllDrills.List, table.Runs));

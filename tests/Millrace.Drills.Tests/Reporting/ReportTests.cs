@@ -4,7 +4,6 @@ using Millrace.Drills.History;
 using Millrace.Drills.Reporting;
 using Millrace.Drills.Running;
 using Millrace.Drills.Tests.Checkers;
-using Millrace.Engines;
 
 namespace Millrace.Drills.Tests.Reporting;
 
@@ -37,36 +36,6 @@ public sealed class ReportTests
         var table = Report.Markdown([drill], [Verdict(CheckState.Broken) with { LongestGapSeconds = null }]);
 
         Assert.Contains("| **Failed** | 0 of 3 | - |", table, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Manual_ListsEveryDrillAndItsGuarantee()
-    {
-        var page = File.ReadAllText(Path.Combine(Checkout.Root, "docs/internals/drills.md"));
-
-        Assert.True(
-            page == Guarantees.Replaced(page, Guarantees.CreateTable(AllDrills.List)), "Run ./dev drill --guarantees.");
-    }
-
-    [Fact]
-    public void Replaced_ChangesOnlyTheTextBetweenTheMarkers()
-    {
-        var text = $"before\n{Guarantees.Begin}\n\nold\n{Guarantees.End}\nbehind\n";
-
-        var once = Guarantees.Replaced(text, "new\n");
-
-        Assert.Equal($"before\n{Guarantees.Begin}\n\nnew\n\n{Guarantees.End}\nbehind\n", once);
-        Assert.Equal(once, Guarantees.Replaced(once, "new\n"));
-    }
-
-    [Theory]
-    [InlineData("nothing")]
-    [InlineData(Guarantees.Begin)]
-    [InlineData(Guarantees.End + Guarantees.Begin)]
-    [InlineData(Guarantees.Begin + Guarantees.Begin + Guarantees.End)]
-    public void Replaced_WithInvalidMarkers_Throws(string text)
-    {
-        Assert.Throws<InvalidOperationException>(() => Guarantees.Replaced(text, "new"));
     }
 
     [Fact]
