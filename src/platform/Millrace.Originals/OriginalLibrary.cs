@@ -32,6 +32,7 @@ public sealed class OriginalLibrary
         Trash = new(store, log, _latest, trash, _batcher, time);
         Sweep = new(store, log, _tree, _writer, Trash, time);
         _garbage = new(store, log, Sweep, time);
+        Unfinished = new(store, time);
     }
 
     public IObjectStore Store { get; }
@@ -39,6 +40,8 @@ public sealed class OriginalLibrary
     public OriginalSweep Sweep { get; }
 
     public OriginalTrash Trash { get; }
+
+    public UnfinishedUploads Unfinished { get; }
 
     /// <summary>Whether the store's disk is almost full, so that garbage should not be kept.</summary>
     public bool IsLowOnSpace => _garbage.IsLowOnSpace;
