@@ -69,4 +69,4 @@ internal sealed record TrashDeletionDto(int Deleted, string? Next);
 
 internal sealed record SignUploadDto(
     string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite, bool? SingleUse,
-    IReadOnlyList<string>? Formats, long? PixelsMax, bool? RemoveLocation);
+    IReadOnlyList<string>? Formats, long? PixelsMax, bool? RemoveLocation, string? BaseUrl);

@@ -34,7 +34,7 @@ public sealed partial class OriginalsClient
     {
         var body = new SignUploadDto(
             path, (long?)options?.Lifetime?.TotalSeconds, options?.BytesMax, options?.Overwrite, options?.SingleUse,
-            options?.Formats, options?.PixelsMax, options?.RemoveLocation);
+            options?.Formats, options?.PixelsMax, options?.RemoveLocation, options?.BaseUrl?.AbsoluteUri);
         return _transport.GetJsonAsync(
             () => ClientJson.CreatePost($"{OriginalsPath}:sign-upload", body, ClientJson.Default.SignUploadDto),
             ClientJson.Default.UploadUrl, isRepeatable: true, cancellationToken);

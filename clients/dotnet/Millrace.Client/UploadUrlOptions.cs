@@ -3,6 +3,9 @@ namespace Millrace.Client;
 /// <summary>The limits of a signed upload URL.</summary>
 public sealed record UploadUrlOptions
 {
+    /// <summary>The start of the URL, such as the URL of a CDN. Default: the server's public URL.</summary>
+    public Uri? BaseUrl { get; init; }
+
     /// <summary>How long the URL is valid: 1 second to 7 days. Default: 15 minutes.</summary>
     public TimeSpan? Lifetime { get; init; }
 

@@ -6,6 +6,7 @@ export type { Job, JobRequest, JobResult, Jobs } from "./jobs.js";
 export type { CopyOptions, FolderEntry, MoveOptions, Original, Originals } from "./originals.js";
 export type { FocalPoint, FocalPointOptions, UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";
 export { uploadToUrl } from "./originals.js";
+export type { ProgressOptions, UploadProgress } from "./progress.js";
 export type { RetryOptions } from "./retries.js";
 export type { Transform } from "./transform.js";
 export type { ApiRequest, ClientOptions, ImageBody, RequestOptions } from "./transport.js";

@@ -1,4 +1,5 @@
 import { MillraceError } from "./errors.js";
+import { createProgressFetch, type ProgressOptions } from "./progress.js";
 import { follow, readBytes, readJson } from "./responses.js";
 import { createIdempotencyKey, type RetryOptions } from "./retries.js";
 import { escape, formatQuery } from "./text.js";
@@ -50,6 +51,8 @@ export interface UploadOptions extends RequestOptions {
 }
 
 export interface UploadUrlOptions extends RequestOptions {
+  /** The start of the URL, such as `https://img.example.com`. Default: the server's public URL. */
+  baseUrl?: string | URL | undefined;
   /** How long the URL is valid: 1 second to 7 days. Default: 900. */
   expiresInSeconds?: number | undefined;
   /** The maximum file size. Default: the tenant's limit. */
@@ -66,7 +69,7 @@ export interface UploadUrlOptions extends RequestOptions {
   removeLocation?: boolean | undefined;
 }
 
-/** A signed URL that accepts a PUT request with an image, without an API key. */
+/** A signed URL that accepts an image as a request body, in a form or by tus, without an API key. */
 export interface UploadUrl {
   /** Anyone who has the URL can upload to the path until the URL expires. */
   url: string;
@@ -241,12 +244,24 @@ export class Originals {
 }
 
 /** Uploads an image to a signed upload URL. Needs no API key, so browsers can call it. */
+export function uploadToUrl(
+  url: string,
+  image: ImageBody,
+  { signal, ...limits }?: RequestOptions & RetryOptions,
+): Promise<Original>;
+/** Uploads an image to a signed upload URL, and reports the progress. */
+export function uploadToUrl(
+  url: string,
+  image: ImageBody,
+  options: RequestOptions & RetryOptions & ProgressOptions,
+): Promise<Original>;
 export async function uploadToUrl(
   url: string,
   image: ImageBody,
-  { signal, ...limits }: RequestOptions & RetryOptions = {},
+  { signal, onProgress, ...limits }: RequestOptions & RetryOptions & ProgressOptions = {},
 ): Promise<Original> {
-  const transport = new Transport({ ...limits, baseUrl: url });
+  const fetch = onProgress && createProgressFetch(onProgress);
+  const transport = new Transport({ ...limits, baseUrl: url, fetch });
   const headers = { "Idempotency-Key": createIdempotencyKey() };
   return readJson<Original>(await transport.send(url, { method: "PUT", headers, body: image, signal }), "source");
 }
