@@ -35,15 +35,34 @@ public sealed class SvgSanitizerTests
 
     [Theory]
     [InlineData("windows-1252", new byte[] { 0x80, 0xE9 }, "€é")]
+    [InlineData("ISO-8859-1", new byte[] { 0xE9 }, "é")]
     [InlineData("Shift_JIS", new byte[] { 0x93, 0xFA }, "日")]
     [InlineData("UTF-8", new byte[] { 0xC3, 0xA9 }, "é")]
     public void Sanitize_WithDeclaredEncoding_WritesUtf8(string encoding, byte[] text, string expected)
     {
-        var start = Encoding.ASCII.GetBytes($"<?xml version='1.1' encoding='{encoding}'?><svg><text>");
+        var start = Encoding.ASCII.GetBytes($"<?xml version='1.0' encoding='{encoding}'?><svg><text>");
 
         var document = SvgSanitizer.Sanitize([.. start, .. text, .. "</text></svg>"u8], BytesMax).Value!;
 
         Assert.Contains($">{expected}<", Encoding.UTF8.GetString(document.ToBytes()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<?xml version='1.1'?>", "a")]
+    [InlineData("<?xml version='1.0' encoding='unknown'?>", "a")]
+    [InlineData("<?xml version='1.0' encoding='UTF-16'?>", "a")]
+    [InlineData("<?xml version='1.0' encoding='UTF-8'?>", "\u00E9")]
+    [InlineData("<?xml version='1.0' encoding='US-ASCII'?>", "\u00E9")]
+    [InlineData("<?xml version='1.0' encoding='ISO-8859-1'?>", "\u0080")]
+    [InlineData("\u00EF\u00BB\u00BF<?xml version='1.0' encoding='windows-1252'?>", "\u00C3\u00A9")]
+    public void Sanitize_WithWrongDeclaration_NamesTheRightOne(string declaration, string text)
+    {
+        var bytes = Encoding.Latin1.GetBytes($"{declaration}<svg><text>{text}</text></svg>");
+
+        var error = SvgSanitizer.Sanitize(bytes, BytesMax).Error;
+
+        Assert.Equal(ConversionFailure.Damaged, error?.Failure);
+        Assert.Contains("<?xml version='1.0' encoding='UTF-8'?>", error!.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

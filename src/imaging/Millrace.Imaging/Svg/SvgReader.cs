@@ -1,3 +1,4 @@
+using System.Text;
 using System.Xml;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats.Svg;
@@ -32,11 +33,17 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
 
     private const int EntityCharactersMax = 10_000_000;
 
+    private const string EncodingAdvice = "If the file declares XML 1.1 or a wrong encoding, save it as UTF-8 and "
+        + "begin it with <?xml version='1.0' encoding='UTF-8'?>";
+
     private readonly long _bytesMax = bytesMax;
     private readonly long _elementsMax = Math.Min(ElementsMax, memoryBytesMax / BytesPerElement);
     private long _inflatedBytes;
     private long _elements;
     private long _characters;
+
+    // Adds legacy encodings such as Windows-1252.
+    static SvgReader() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     // Embedded documents are counted twice: as an attribute value and as a document.
     private bool IsTooLong => _characters > 2 * _bytesMax;
@@ -63,8 +70,6 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
             if (_inflatedBytes > _bytesMax) return TooLong;
             bytes = inflated;
         }
-        if (XmlDecoding.Open(bytes) is not { } text)
-            return Unsupported("The character encoding of the SVG is not supported. Save the file as UTF-8.");
         var settings = new XmlReaderSettings
         {
             // Adobe Illustrator declares namespaces and styles as entities.
@@ -72,18 +77,17 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
             XmlResolver = null,
             MaxCharactersFromEntities = Math.Min(_bytesMax, EntityCharactersMax),
             IgnoreComments = true,
-            CloseInput = true,
         };
         try
         {
-            using var xml = XmlReader.Create(text, settings);
-            return ReadDocument(xml);
+            using var xml = XmlReader.Create(new MemoryStream(bytes), settings);
+            return ReadDocument(xml, bytes);
         }
         catch (XmlException exception)
         {
             return Damaged(exception.LineNumber > 0
-                ? FormattableString.Invariant($"its XML is invalid in line {exception.LineNumber}")
-                : "its XML is incomplete or its entities expand too far");
+                ? FormattableString.Invariant($"its XML is invalid in line {exception.LineNumber}. {EncodingAdvice}")
+                : $"its XML is incomplete or unreadable, or its entities expand too far. {EncodingAdvice}");
         }
     }
 
@@ -92,12 +96,14 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
 
     private static SvgError Unsupported(string reason) => new(ConversionFailure.UnsupportedFormat, reason);
 
-    private Result<SvgDocument, SvgError> ReadDocument(XmlReader xml)
+    private Result<SvgDocument, SvgError> ReadDocument(XmlReader xml, byte[] bytes)
     {
         var warnings = ImageWarnings.None;
         while (xml.Read() && xml.NodeType != XmlNodeType.Element)
         {
             if (xml.Name == "xml-stylesheet") warnings = ImageWarnings.SvgExternalReference;
+            if (xml.NodeType == XmlNodeType.XmlDeclaration && Contradicts(bytes, xml["encoding"]))
+                return Damaged($"it does not have the encoding that it declares. {EncodingAdvice}");
         }
         if (xml.LocalName != "svg" || xml.NamespaceURI is not (SvgNamespace or ""))
             return Damaged("its root is not an svg element in the SVG namespace");
@@ -105,6 +111,16 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
         if (ReadContent(xml, root) is { } error) return error;
         return new SvgDocument(root) { Warnings = warnings };
     }
+
+    // In these cases, the XML reader would return wrong characters instead of an error.
+    private static bool Contradicts(ReadOnlySpan<byte> bytes, string? encoding) => encoding?.ToLowerInvariant() switch
+    {
+        null or "utf-8" => false,
+        _ when bytes.StartsWith(Encoding.UTF8.Preamble) => true,
+        "us-ascii" or "ascii" => !Ascii.IsValid(bytes),
+        "iso-8859-1" or "latin1" => bytes.ContainsAnyInRange((byte)0x80, (byte)0x9F),
+        _ => false,
+    };
 
     // Returns null on success.
     private SvgError? ReadContent(XmlReader xml, SvgElement root)

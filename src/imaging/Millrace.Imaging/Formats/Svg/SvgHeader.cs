@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Millrace.Imaging.Formats.Svg;
 
 /// <summary>Finds the root element of an SVG or SVGZ file, and reads its <see cref="SvgSize"/>.</summary>
@@ -38,7 +36,8 @@ internal static class SvgHeader
         if (Gzip.Matches(bytes)) bytes = Gzip.Inflate(bytes[..Math.Min(bytes.Length, Window)], Window);
         var start = bytes.IndexOfAnyExcept(" \t\r\n"u8);
         if (start < 0 || !FirstBytes.Contains(bytes[start])) return null;
-        var rest = DecodeText(bytes[..Math.Min(bytes.Length, Window)]).AsSpan().TrimStart('\uFEFF').TrimStart();
+        using var window = new StreamReader(new MemoryStream(bytes[..Math.Min(bytes.Length, Window)].ToArray()));
+        var rest = window.ReadToEnd().AsSpan().TrimStart();
         while (MeasurePrologItem(rest) is > 0 and var length) rest = rest[length..].TrimStart();
         var text = rest.ToString();
         var name = text.IndexOfAny([' ', '\t', '\r', '\n', '/', '>']);
@@ -46,13 +45,6 @@ internal static class SvgHeader
         var local = text[(text[..name].LastIndexOf(':') is > 0 and var colon ? colon + 1 : 1)..name];
         return local.Equals("svg", StringComparison.OrdinalIgnoreCase) ? text[name..] : null;
     }
-
-    private static string DecodeText(ReadOnlySpan<byte> window) => window switch
-    {
-        [0xFF, 0xFE, ..] => Encoding.Unicode.GetString(window),
-        [0xFE, 0xFF, ..] => Encoding.BigEndianUnicode.GetString(window),
-        _ => Encoding.UTF8.GetString(window),
-    };
 
     // Returns 0 if the text does not start with a prolog item, and the whole length if the item does not end.
     private static int MeasurePrologItem(ReadOnlySpan<char> text)
