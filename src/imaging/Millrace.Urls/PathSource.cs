@@ -1,4 +1,5 @@
 using Millrace.Imaging.Dialects;
+using Millrace.Imaging.Text;
 
 namespace Millrace.Urls;
 
@@ -12,7 +13,7 @@ internal static class PathSource
     /// <param name="text">The source as it appears in the request. A web URL can be percent-encoded as a whole.</param>
     public static string? Resolve(string text, string baseUrl)
     {
-        if (HasScheme(text, "%3A")) text = SourceDecoder.Unescape(text) ?? "";
+        if (HasScheme(text, "%3A")) text = PercentEncoding.Decode(text) ?? "";
         if (text.Length == 0 || text.Any(char.IsControl)) return null;
         if (!HasScheme(text, ":/"))
             return WebUrl.HasParentSegment(text) ? null : RelativeSource.Resolve(text, baseUrl);

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Dialects;
+using Millrace.Imaging.Text;
 
 namespace Millrace.Urls;
 
@@ -14,7 +15,7 @@ internal static class RelativeSource
         if (path.StartsWith('/')) path = path[1..];
         var end = WebUrl.IsWeb(baseUrl) ? path.IndexOf('#') : path.IndexOfAny('?', '#');
         if (end >= 0) path = path[..end];
-        var name = WebUrl.IsWeb(baseUrl) ? path.ToString() : SourceDecoder.Unescape(path);
+        var name = WebUrl.IsWeb(baseUrl) ? path.ToString() : PercentEncoding.Decode(path);
         if (baseUrl.Length == 0 || name is null || name.Any(char.IsControl)) return null;
         return baseUrl.EndsWith('/') ? baseUrl + name : $"{baseUrl}/{name}";
     }

@@ -18,27 +18,6 @@ internal static class SourceDecoder
 
     private const int StackMax = 512;
 
-    /// <summary>Decodes percent escapes once. A plus sign is not converted to a space.</summary>
-    public static string? Unescape(ReadOnlySpan<char> text)
-    {
-        if (!text.Contains('%')) return text.ToString();
-        var length = Encoding.UTF8.GetMaxByteCount(text.Length);
-        var bytes = length <= StackMax ? stackalloc byte[StackMax] : new byte[length];
-        bytes = bytes[..Encoding.UTF8.GetBytes(text, bytes)];
-        var written = 0;
-        for (var read = 0; read < bytes.Length; read++)
-        {
-            var letter = bytes[read];
-            if (letter == '%')
-            {
-                if (read + 2 >= bytes.Length || !TryHex(bytes.Slice(read + 1, 2), out letter)) return null;
-                read += 2;
-            }
-            bytes[written++] = letter;
-        }
-        return FromUtf8(bytes[..written]);
-    }
-
     /// <summary>Decodes URL-safe Base64, with or without padding, to a string. Slashes are ignored.</summary>
     public static string? FromBase64(ReadOnlySpan<char> text)
     {
@@ -68,14 +47,6 @@ internal static class SourceDecoder
         var unused = (length % 4) switch { 2 => 15, 3 => 3, _ => 0 };
         letters[^1] = Base64Alphabet[Base64Alphabet.IndexOf(letters[^1], StringComparison.Ordinal) & ~unused];
         return Base64Url.DecodeFromChars(letters, bytes);
-    }
-
-    private static bool TryHex(ReadOnlySpan<byte> digits, out byte value)
-    {
-        Span<byte> read = stackalloc byte[1];
-        var isHex = Convert.FromHexString(digits, read, out _, out _) == OperationStatus.Done;
-        value = read[0];
-        return isHex;
     }
 
     public static string? FromUtf8(ReadOnlySpan<byte> bytes) =>

@@ -1,5 +1,4 @@
-using System.Text;
-using System.Text.Unicode;
+using Millrace.Imaging.Text;
 
 namespace Millrace.Imaging.Transforms;
 
@@ -22,33 +21,5 @@ internal static class QueryStringParser
     /// <summary>
     /// Decodes percent escapes and '+'. Returns null if an escape is malformed or the result is not valid UTF-8.
     /// </summary>
-    public static string? Decode(string text)
-    {
-        if (text.AsSpan().IndexOfAny('%', '+') < 0) return text;
-        var bytes = Encoding.UTF8.GetBytes(text);
-        var length = 0;
-        for (var i = 0; i < bytes.Length; i++)
-        {
-            if (bytes[i] != '%')
-            {
-                bytes[length++] = bytes[i] == '+' ? (byte)' ' : bytes[i];
-                continue;
-            }
-            if (i + 2 >= bytes.Length || !TryHex(bytes[i + 1], bytes[i + 2], out bytes[length])) return null;
-            length++;
-            i += 2;
-        }
-        var decoded = bytes.AsSpan(0, length);
-        return Utf8.IsValid(decoded) ? Encoding.UTF8.GetString(decoded) : null;
-    }
-
-    private static bool TryHex(byte high, byte low, out byte value)
-    {
-        value = 0;
-        if (!char.IsAsciiHexDigit((char)high) || !char.IsAsciiHexDigit((char)low)) return false;
-        value = (byte)((Digit(high) << 4) | Digit(low));
-        return true;
-    }
-
-    private static int Digit(byte hex) => hex <= '9' ? hex - '0' : (hex | 0x20) - 'a' + 10;
+    public static string? Decode(string text) => PercentEncoding.Decode(text.Replace('+', ' '));
 }

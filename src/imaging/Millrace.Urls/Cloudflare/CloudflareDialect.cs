@@ -1,5 +1,6 @@
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
 
@@ -75,7 +76,7 @@ public sealed class CloudflareDialect : IUrlDialect
     private static (string Options, string Path)? Split(string target) =>
         target.StartsWith(Prefix, StringComparison.Ordinal)
         && target[Prefix.Length..].Split('/', 2) is [var encoded, { Length: > 0 } path]
-        && SourceDecoder.Unescape(encoded) is { } options
+        && PercentEncoding.Decode(encoded) is { } options
             ? (options, path)
             : null;
 

@@ -1,3 +1,4 @@
+using Millrace.Imaging.Text;
 using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Imgproxy;
@@ -45,7 +46,7 @@ internal static class SourceReader
         if (text.StartsWith(Plain))
         {
             var isPlain = Split(text[Plain.Length..], '@', out format, out var plain);
-            return (isPlain ? SourceDecoder.Unescape(plain) : null, PlainAllowed);
+            return (isPlain ? PercentEncoding.Decode(plain) : null, PlainAllowed);
         }
         if (IsEncrypted(text))
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
 using static Millrace.Urls.Imgproxy.TransformSetters;
 using static Millrace.Urls.Imgproxy.UrlOption;
@@ -137,7 +138,7 @@ public static partial class UrlOptionCatalogue
         arguments.ReadBoolean(ref isEncoded);
         draft.FileName = text.IsEmpty ? null
             : isEncoded ? SourceDecoder.FromBase64(text)
-            : SourceDecoder.Unescape(text);
+            : PercentEncoding.Decode(text);
         return text.IsEmpty || draft.FileName is { } name && !name.Any(char.IsControl);
     }
 
@@ -153,7 +154,7 @@ public static partial class UrlOptionCatalogue
         var tags = new List<string>();
         while (!arguments.IsAtEnd)
         {
-            var tag = SourceDecoder.Unescape(arguments.ReadNext());
+            var tag = PercentEncoding.Decode(arguments.ReadNext());
             if (string.IsNullOrEmpty(tag)) return false;
             tags.Add(tag);
         }

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Dialects;
+using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
 using Millrace.Urls.Signing;
 
@@ -75,7 +76,7 @@ public sealed class ThumborDialect : IUrlDialect
         if (text.StartsWith("b64:", StringComparison.Ordinal)) text = SourceDecoder.FromBase64(text.AsSpan(4)) ?? "";
         var baseUrl = rules.BaseUrl.Length > 0 ? rules.BaseUrl : "https://";
         var source = PathSource.Resolve(text, baseUrl);
-        return source is not null && WebUrl.IsWeb(source) && SourceDecoder.Unescape(text) is { } decoded
+        return source is not null && WebUrl.IsWeb(source) && PercentEncoding.Decode(text) is { } decoded
             ? PathSource.Resolve(decoded.Replace("#", "%23", StringComparison.Ordinal), baseUrl)
             : source;
     }

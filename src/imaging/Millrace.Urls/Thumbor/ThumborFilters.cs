@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Thumbor;
@@ -138,7 +139,7 @@ internal static class ThumborFilters
 
     private static bool SetBackground(string[] arguments, ThumborDraft draft)
     {
-        if (arguments is not [var text, ..] || CssColor.Parse(SourceDecoder.Unescape(text) ?? "") is not { } color)
+        if (arguments is not [var text, ..] || CssColor.Parse(PercentEncoding.Decode(text) ?? "") is not { } color)
             return false;
         draft.Transform = draft.Transform with { Background = color };
         return true;

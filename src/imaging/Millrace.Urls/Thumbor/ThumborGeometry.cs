@@ -1,3 +1,4 @@
+using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Thumbor;
@@ -97,7 +98,7 @@ internal static class ThumborGeometry
 
     private static bool SetFill(string name, bool isBehind, ThumborDraft draft)
     {
-        var color = CssColor.Parse(name == "none" ? "transparent" : SourceDecoder.Unescape(name) ?? "");
+        var color = CssColor.Parse(name == "none" ? "transparent" : PercentEncoding.Decode(name) ?? "");
         var kind = name switch { "auto" => FillKind.Auto, "blur" => FillKind.Blur, _ => FillKind.Color };
         if (kind == FillKind.Color && color is null) return false;
         var fill = new CanvasFill(kind, color is { Alpha: > 0 } visible ? visible : default, isBehind);

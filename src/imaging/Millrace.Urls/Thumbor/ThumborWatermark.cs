@@ -1,4 +1,5 @@
 using System.Security;
+using Millrace.Imaging.Text;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Thumbor;
@@ -19,7 +20,7 @@ internal static class ThumborWatermark
         var written = Get(arguments, 0, "");
         var text = written.StartsWith("b64:", StringComparison.Ordinal)
             ? SourceDecoder.FromBase64(written.AsSpan(4))
-            : SourceDecoder.Unescape(written.Replace('+', ' '));
+            : PercentEncoding.Decode(written.Replace('+', ' '));
         if (string.IsNullOrWhiteSpace(text)
             || UrlNumbers.ParseInteger(Get(arguments, 3, "20"), 1, Transform.SideMax) is not { } height
             || CssColor.Parse(Get(arguments, 4, "black")) is not { } color)
