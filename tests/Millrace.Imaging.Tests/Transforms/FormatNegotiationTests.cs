@@ -26,7 +26,7 @@ public sealed class FormatNegotiationTests
     [InlineData("*/*,image/webp;q=0.5", ImageFormat.Jpeg)]
     [InlineData("image/webp;q=2,image/avif;q=0.1", ImageFormat.Avif)]
     [InlineData("image/webp;q=,", ImageFormat.Jpeg)]
-    [InlineData("image/webp;q=0.1234", ImageFormat.Jpeg)]
+    [InlineData("image/webp;q=0.1234", ImageFormat.Webp)]
     [InlineData(";;,=,/,image/webp;v=1;q=1", ImageFormat.Webp)]
     [InlineData("text/html", ImageFormat.Jpeg)]
     public void Choose_WithJpegSource_PicksBestAcceptedFormat(string? accept, ImageFormat expected) =>
