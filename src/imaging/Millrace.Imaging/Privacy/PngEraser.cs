@@ -10,8 +10,6 @@ internal static class PngEraser
     private const int FramingBytes = 12;
     private const int KeywordBytesMax = 79;
 
-    private static readonly uint[] CrcTable = [.. Enumerable.Range(0, 256).Select(ComputeCrcOfByte)];
-
     private static ReadOnlySpan<byte> Signature => [0x89, 0x50, 0x4E, 0x47, 0x0D, 0x0A, 0x1A, 0x0A];
 
     // The ancillary chunks that affect the display.
@@ -51,7 +49,7 @@ internal static class PngEraser
             "frEe"u8.CopyTo(kind);
             chunk[8..].Clear();
         }
-        BinaryPrimitives.WriteUInt32BigEndian(chunk[^4..], ComputeCrc(chunk[4..^4]));
+        BinaryPrimitives.WriteUInt32BigEndian(chunk[^4..], Checksums.ComputeCrc32(chunk[4..^4]));
     }
 
     // Returns the parts that a chunk may contain, or none if another eraser has filtered its content.
@@ -71,20 +69,5 @@ internal static class PngEraser
         if (keyword.StartsWith("Raw profile", StringComparison.Ordinal)) return opaque;
         if (keyword is "Author" or "Copyright") return MetadataParts.None;
         return LocationFilter.IsLocationName(keyword) ? MetadataParts.Location : MetadataParts.Details;
-    }
-
-    // This project cannot reference System.IO.Hashing, which is a package.
-    private static uint ComputeCrc(ReadOnlySpan<byte> bytes)
-    {
-        var crc = uint.MaxValue;
-        foreach (var value in bytes) crc = (crc >> 8) ^ CrcTable[(byte)(crc ^ value)];
-        return ~crc;
-    }
-
-    private static uint ComputeCrcOfByte(int value)
-    {
-        var crc = (uint)value;
-        for (var bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ ((crc & 1) * 0xEDB88320);
-        return crc;
     }
 }

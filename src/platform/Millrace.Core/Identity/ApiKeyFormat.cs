@@ -1,3 +1,6 @@
+using System.Text;
+using Millrace.Primitives;
+
 namespace Millrace.Core.Identity;
 
 /// <summary>
@@ -18,9 +21,6 @@ public static class ApiKeyFormat
     public const int Length = 3 + RandomLength + ChecksumLength;
 
     private const int ChecksumLength = 6;
-    private const uint Polynomial = 0xEDB88320;
-
-    private static readonly uint[] CrcTable = [.. Enumerable.Range(0, 256).Select(ComputeCrcTableEntry)];
 
     /// <summary>Builds a key by adding the prefix and the checksum to the random part.</summary>
     /// <param name="random">
@@ -52,27 +52,13 @@ public static class ApiKeyFormat
     // Writes the most significant digit first. Six digits are enough because 62^6 > 2^32.
     private static void WriteChecksum(ReadOnlySpan<char> random, Span<char> check)
     {
-        var rest = Crc32(random);
+        Span<byte> bytes = stackalloc byte[RandomLength];
+        Encoding.ASCII.GetBytes(random, bytes);
+        var rest = Checksums.ComputeCrc32(bytes);
         for (var i = ChecksumLength - 1; i >= 0; i--)
         {
             (rest, var digit) = Math.DivRem(rest, (uint)Alphabet.Length);
             check[i] = Alphabet[(int)digit];
         }
-    }
-
-    // The input must be ASCII. This runs on every request, and the lookup table is ten times faster than a bitwise
-    // loop.
-    private static uint Crc32(ReadOnlySpan<char> text)
-    {
-        var crc = uint.MaxValue;
-        foreach (var letter in text) crc = (crc >> 8) ^ CrcTable[(byte)(crc ^ letter)];
-        return ~crc;
-    }
-
-    private static uint ComputeCrcTableEntry(int low)
-    {
-        var crc = (uint)low;
-        for (var bit = 0; bit < 8; bit++) crc = (crc >> 1) ^ (Polynomial & (0 - (crc & 1)));
-        return crc;
     }
 }
