@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Millrace.Imaging.Text;
 
 namespace Millrace.Imaging.Info;
 
@@ -114,8 +115,7 @@ public sealed record IptcBlock(IReadOnlyDictionary<string, object> Fields, Photo
     }
 
     private static string DecodeText(ReadOnlySpan<byte> content, bool isUtf8) =>
-        (isUtf8 || System.Text.Unicode.Utf8.IsValid(content) ? Encoding.UTF8 : Encoding.Latin1)
-            .GetString(content).TrimEnd('\0', ' ');
+        (isUtf8 ? Encoding.UTF8.GetString(content) : MetadataText.Decode(content)).TrimEnd('\0', ' ');
 }
 
 /// <summary>The print resolution stored by Photoshop.</summary>

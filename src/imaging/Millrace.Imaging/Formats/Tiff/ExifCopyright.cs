@@ -1,5 +1,5 @@
 using System.Text;
-using System.Text.Unicode;
+using Millrace.Imaging.Text;
 
 namespace Millrace.Imaging.Formats.Tiff;
 
@@ -81,11 +81,10 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
         return null;
     }
 
-    // Programs write UTF-8 or Latin-1. If the Copyright field names no photographer, an editor's name follows it.
+    // If the Copyright field names no photographer, an editor's name follows it.
     internal static string? Decode(ReadOnlySpan<byte> value)
     {
-        value = value[..Math.Min(value.Length, FieldBytesMax)];
-        var text = (Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);
+        var text = MetadataText.Decode(value[..Math.Min(value.Length, FieldBytesMax)]);
         return text.Split('\0').Take(2).Select(part => part.Trim()).FirstOrDefault(part => part.Length > 0);
     }
 }
