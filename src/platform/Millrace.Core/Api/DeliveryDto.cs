@@ -6,11 +6,11 @@ namespace Millrace.Core.Api;
 
 /// <summary>The API representation of a webhook delivery.</summary>
 public sealed record DeliveryDto(
-    [property: Description("The job ID.")] string Id,
+    [property: Description("The ID of the job or the event.")] string Id,
     [property: Description("The value of the webhook-id header, which is the same for every attempt.")]
     string MessageId,
     [property: EventTypes] string Type,
-    [property: Description("The name of the webhook endpoint.")] string Endpoint,
+    [property: Description("The name of the webhook endpoint, or the URL that an upload named.")] string Endpoint,
     [property: AllowedValues("pending", "delivered", "failed")] string State,
     [property: Description("The most recent delivery attempts.")] IReadOnlyList<DeliveryAttempt> Tries)
 {
@@ -21,7 +21,7 @@ public sealed record DeliveryDto(
     public DateTime? NextAt { get; init; }
 
     public static DeliveryDto From(WebhookDelivery delivery) => new(
-        delivery.Id.ToString(), delivery.MessageId, delivery.Type, delivery.Endpoint,
+        delivery.Id.ToString(), delivery.MessageId, delivery.EventType, delivery.EndpointLabel,
         delivery.State.ToString().ToLowerInvariant(), [.. delivery.Log.Select(ToAttempt)])
     {
         Reason = NullIfEmpty(delivery.Reason),
@@ -50,4 +50,4 @@ public sealed record DeliveryPage(
 
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class EventTypesAttribute()
-    : AllowedValuesAttribute([.. WebhookEvents.All.Select(each => each.ToTypeName())]);
+    : AllowedValuesAttribute([.. WebhookEvents.All.Select(each => each.ToTypeName()), OriginalEvent.TypeName]);

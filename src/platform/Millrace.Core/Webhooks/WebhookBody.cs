@@ -51,6 +51,7 @@ public static class WebhookBody
     private static void WriteJob(Utf8JsonWriter writer, JobRecord record, JobOutcome outcome)
     {
         writer.WriteString("id", outcome.Id);
+        if (record.SourceName is { } source) writer.WriteString("source", source);
         writer.WriteString("acceptedAt", FormatTime(record.AcceptedAt));
         writer.WriteString("finishedAt", FormatTime(outcome.FinishedAt));
         writer.WriteString("expiresAt", FormatTime(record.ExpiresAt));

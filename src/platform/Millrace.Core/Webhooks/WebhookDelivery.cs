@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Millrace.Core.Webhooks;
@@ -20,10 +21,16 @@ public sealed record WebhookDelivery
     /// <summary>The value of the <c>webhook-id</c> header.</summary>
     public required string MessageId { get; init; }
 
-    /// <summary>The event type, for example <c>job.succeeded</c>.</summary>
+    /// <summary>
+    /// The type to which the endpoint must subscribe. For an <see cref="OriginalEvent"/>, it is any type that the
+    /// endpoint lists, because a sender of release 0.6 discards the messages of other types.
+    /// </summary>
     public required string Type { get; init; }
 
-    /// <summary>The endpoint name, or empty if no endpoint matches the job's webhook.</summary>
+    /// <summary>
+    /// The endpoint name, or empty if no endpoint matches the job's webhook. For an <see cref="OriginalEvent"/>, it is
+    /// the upload's webhook, which can be a URL.
+    /// </summary>
     public required string Endpoint { get; init; }
 
     /// <summary>The body of the message. Null for a job's event, whose body is built from the job.</summary>
@@ -46,6 +53,18 @@ public sealed record WebhookDelivery
 
     /// <summary>The most recent attempts, oldest first. Contains at most <see cref="LogMax"/> entries.</summary>
     public IReadOnlyList<WebhookAttempt> Log { get; init; } = [];
+
+    [JsonIgnore] public bool IsOriginalEvent => MessageId == OriginalEvent.GetMessageId(Id);
+
+    /// <summary>The type in the message, for example <c>job.succeeded</c>.</summary>
+    [JsonIgnore] public string EventType => IsOriginalEvent ? OriginalEvent.TypeName : Type;
+
+    /// <summary><see cref="Endpoint"/> without a query, which can contain a credential.</summary>
+    [JsonIgnore] public string EndpointLabel => Endpoint.Split('?')[0];
+
+    /// <summary>Returns the path that an <see cref="OriginalEvent"/> reports, or null for any other event.</summary>
+    public string? GetOriginalPath() =>
+        IsOriginalEvent ? JsonElement.Parse(Body!).GetProperty("data").GetProperty("path").GetString() : null;
 
     /// <summary>Returns a copy with the attempt appended to the log.</summary>
     public WebhookDelivery WithAttempt(WebhookAttempt one) => this with

@@ -12,23 +12,27 @@ public sealed class WebhookObjects(IObjectStore store)
     /// Returns a job's delivery, or null if it is missing or cannot be parsed. In that case delivery starts again,
     /// which is safe because messages are delivered at least once.
     /// </summary>
-    public async Task<WebhookDelivery?> GetDeliveryAsync(
-        string tenant, Guid job, CancellationToken cancellationToken) =>
-        await ReadAsync(WebhookKeys.GetDeliveryKey(tenant, job), cancellationToken) is { } text
-            ? WebhookSerializer.ReadDelivery(text)
-            : null;
+    public Task<WebhookDelivery?> GetDeliveryAsync(string tenant, Guid job, CancellationToken cancellationToken) =>
+        GetDeliveryAsync(WebhookKeys.GetDeliveryKey(tenant, job), cancellationToken);
+
+    /// <summary>Returns the delivery stored at a key, or null if it is missing or cannot be parsed.</summary>
+    public async Task<WebhookDelivery?> GetDeliveryAsync(ObjectKey key, CancellationToken cancellationToken) =>
+        await ReadAsync(key, cancellationToken) is { } text ? WebhookSerializer.ReadDelivery(text) : null;
 
     /// <summary>Creates or replaces a job's delivery.</summary>
     public Task PutAsync(WebhookDelivery delivery, CancellationToken cancellationToken) => store.PutAsync(
         WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id), WebhookSerializer.Write(delivery), PutMode.Replace,
         cancellationToken);
 
-    /// <summary>Stores a delivery unless it exists, and returns the stored one.</summary>
-    public async Task<WebhookDelivery?> GetOrCreateAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
+    /// <summary>Stores a delivery that has a body, and schedules its first attempt. This is idempotent.</summary>
+    public async Task ScheduleAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
     {
         var key = WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id);
         await store.PutAsync(key, WebhookSerializer.Write(delivery), PutMode.Create, cancellationToken);
-        return await GetDeliveryAsync(delivery.Tenant, delivery.Id, cancellationToken);
+
+        // The process that created the delivery may have crashed before it scheduled the first attempt.
+        if (await GetDeliveryAsync(key, cancellationToken) is { State: DeliveryState.Pending, Tries: 0 } stored)
+            await PutAsync(new WebhookDue(stored.Tenant, stored.Id, stored.BegunAt, false), cancellationToken);
     }
 
     /// <summary>Stores a scheduled attempt. This operation is idempotent.</summary>

@@ -1,3 +1,4 @@
+using Millrace.Core.Webhooks;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 
@@ -32,6 +33,8 @@ public sealed partial class DeliveriesView
     // The API accepts every replay, and the sender drops it later if no endpoint wants it.
     private async Task RequireReceiverAsync(DeliveryDto delivery)
     {
+        // An upload's event needs no subscription, and can name a URL instead of an endpoint.
+        if (delivery.Type == OriginalEvent.TypeName) return;
         var endpoints = await Session.Management.ListAsync<EndpointForm>("v1/account/endpoints", Closing);
         var endpoint = endpoints.FirstOrDefault(each => each.Name == delivery.Endpoint)
             ?? throw new ApiException(404, null, $"Nothing was sent, because {delivery.Endpoint} was deleted.");

@@ -28,13 +28,7 @@ internal sealed class BudgetAlertScanner(
         {
             current.Add(delivery.Id);
             if (_scheduled.Contains(delivery.Id)) continue;
-            // The sender that created the delivery may have crashed before it scheduled the first attempt.
-            var stored = await objects.GetOrCreateAsync(delivery, cancellationToken);
-            if (stored is { State: DeliveryState.Pending, Tries: 0 })
-            {
-                await objects.PutAsync(
-                    new WebhookDue(stored.Tenant, stored.Id, stored.BegunAt, IsReplay: false), cancellationToken);
-            }
+            await objects.ScheduleAsync(delivery, cancellationToken);
             _scheduled.Add(delivery.Id);
         }
         _scheduled = current;

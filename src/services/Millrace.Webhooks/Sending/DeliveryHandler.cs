@@ -100,7 +100,7 @@ internal sealed partial class DeliveryHandler(
             await FailOrDeferAsync(pending, cancellationToken);
             return;
         }
-        if (!endpoint.Events.Any(each => each.ToTypeName() == pending.Delivery.Type))
+        if (!IsWanted(pending.Delivery, endpoint))
         {
             // No delivery is stored, so an edge would otherwise consider the webhook lost.
             await jobs.MarkClosedAsync(pending.Delivery.Tenant, pending.Delivery.Id, cancellationToken);
@@ -110,6 +110,9 @@ internal sealed partial class DeliveryHandler(
         if (!pending.IsReplay && await TrySkipAsync(pending, endpoint, cancellationToken)) return;
         await SendAsync(pending, endpoint, cancellationToken);
     }
+
+    private static bool IsWanted(WebhookDelivery delivery, WebhookEndpoint endpoint) =>
+        delivery.IsOriginalEvent || endpoint.Events.Any(each => each.ToTypeName() == delivery.Type);
 
     // A new endpoint might have reached the edge but not yet this process. Retry later, unless the tenant data is
     // recent enough to be sure that the endpoint is invalid.
@@ -165,13 +168,19 @@ internal sealed partial class DeliveryHandler(
             circuits.RecordResult(endpoint, verdict.Result == WebhookResult.Delivered);
             hasEnded = true;
             var tried = pending with { Delivery = pending.Delivery.WithAttempt(one) };
-            await StoreResultAsync(tried, endpoint, verdict, cancellationToken);
+            if (!await IsErasedAsync(tried.Delivery, cancellationToken))
+                await StoreResultAsync(tried, endpoint, verdict, cancellationToken);
         }
         finally
         {
             if (!hasEnded) circuits.RecordAborted(endpoint);
         }
     }
+
+    // Storing the result would bring back the body, which has the path and the context of an erased upload.
+    private async Task<bool> IsErasedAsync(WebhookDelivery delivery, CancellationToken cancellationToken) =>
+        delivery.IsOriginalEvent
+        && await objects.GetDeliveryAsync(delivery.Tenant, delivery.Id, cancellationToken) is null;
 
     private async Task<(WebhookVerdict Verdict, WebhookAttempt Try)> AttemptDeliveryAsync(
         PendingDelivery pending, CancellationToken cancellationToken)
@@ -222,7 +231,7 @@ internal sealed partial class DeliveryHandler(
             },
             cancellationToken);
         metrics.RecordOutcome(isDelivered ? "delivered" : "failed");
-        if (!isDelivered) LogGivenUp(delivery.Id, delivery.Endpoint, reason);
+        if (!isDelivered) LogGivenUp(delivery.Id, delivery.EndpointLabel, reason);
     }
 
     private async Task UpdateEndpointStateAsync(
