@@ -16,6 +16,12 @@ public sealed record OriginalQuery(string Prefix, string? After, int Limit)
 
     /// <summary>Text that the last segment of a path must contain, in any case and with any accents.</summary>
     public string Search { get; init; } = "";
+
+    /// <summary>The earliest modification time of a listed original, or null. Folders are always listed.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>The latest modification time of a listed original, or null.</summary>
+    public DateTimeOffset? Until { get; init; }
 }
 
 /// <summary>A page of a tenant's originals, in ordinal order of their paths.</summary>
@@ -43,7 +49,7 @@ internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit
             var name = search.Length == 0 ? "" : OriginalPath.RemoveAccents(GetName(path));
             if (!name.Contains(search, StringComparison.OrdinalIgnoreCase)) continue;
             if (original is null) folders.Add(path);
-            else originals.Add(original);
+            else if (IsInPeriod(original.ModifiedAt)) originals.Add(original);
         }
         return page with { Originals = originals, Folders = folders };
     }
@@ -67,6 +73,8 @@ internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit
             }
         }
     }
+
+    private bool IsInPeriod(DateTimeOffset time) => !(time < query.Since || time > query.Until);
 
     private string? FindFolder(string path) =>
         query.GroupsFolders && path.IndexOf('/', query.Prefix.Length) is >= 0 and var slash
