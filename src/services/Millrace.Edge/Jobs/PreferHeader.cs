@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Http;
 
 namespace Millrace.Edge.Jobs;
@@ -19,19 +20,19 @@ internal readonly record struct PreferHeader(bool RespondAsync, TimeSpan? Wait)
     public static PreferHeader Read(HttpRequest request)
     {
         var read = default(PreferHeader);
-        foreach (var preference in request.Headers["Prefer"].SelectMany(line => (line ?? "").Split(',')))
+        foreach (var text in request.Headers.GetCommaSeparatedValues("Prefer"))
         {
-            var name = preference.Split(';')[0].Split('=', 2, StringSplitOptions.TrimEntries);
-            if (name[0].Equals("respond-async", StringComparison.OrdinalIgnoreCase))
+            if (!NameValueWithParametersHeaderValue.TryParse(text, out var preference)) continue;
+            if (preference.Name.Equals("respond-async", StringComparison.OrdinalIgnoreCase))
                 read = read with { RespondAsync = true };
-            if (name[0].Equals("wait", StringComparison.OrdinalIgnoreCase) && name.Length == 2)
-                read = read with { Wait = read.Wait ?? ParseSeconds(name[1]) };
+            if (preference.Name.Equals("wait", StringComparison.OrdinalIgnoreCase))
+                read = read with { Wait = read.Wait ?? ParseSeconds(preference.Value) };
         }
         return read;
     }
 
-    private static TimeSpan? ParseSeconds(string text) =>
-        int.TryParse(text.Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+    private static TimeSpan? ParseSeconds(string? text) =>
+        int.TryParse(text?.Trim('"'), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(Math.Min(seconds, SecondsMax))
             : null;
 }
