@@ -49,11 +49,9 @@ internal sealed class FakeWorker : IDisposable
 
     /// <summary>Creates a worker, opens a session and waits for the welcome message.</summary>
     public static async Task<FakeWorker> JoinAsync(
-        DispatchServer edge, int number, string name = "w", string build = DispatchServer.Build, string? store = null,
-        string query = "")
+        DispatchServer edge, int number, string name = "w", string build = DispatchServer.Build, string query = "")
     {
         var worker = Create(edge, number, name, build: build, query: query);
-        if (store is not null) worker._socket.Options.SetRequestHeader(WorkerProtocolHttp.Store, store);
         await worker.ConnectAsync();
         await worker.SendMessageAsync(SessionMessages.FormatHello(worker.Identity));
         Assert.NotNull(SessionMessages.ParseWelcome(await worker.ReceiveMessageAsync()));

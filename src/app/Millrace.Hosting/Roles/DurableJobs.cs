@@ -1,6 +1,5 @@
 using Millrace.Core.Objects;
 using Millrace.Edge.Api.Webhooks;
-using Millrace.Edge.Dispatch;
 using Millrace.Edge.Jobs;
 using Millrace.Edge.Originals;
 using Millrace.Queue.Rabbit.Members;
@@ -18,12 +17,9 @@ internal static class DurableJobs
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
-        builder.Services.AddWorkerStores();
     }
 
-    /// <summary>
-    /// Adds job support to a worker. A worker that has no object store notifies the edges that it cannot process jobs.
-    /// </summary>
+    /// <summary>Adds job support to a worker that has an object store.</summary>
     public static void AddToWorker(WebApplicationBuilder builder)
     {
         if (TryAddStore(builder, Member.Worker)) builder.Services.AddWorkerJobs();

@@ -26,6 +26,8 @@ internal static class Membership
         builder.Services.AddSingleton<IReadinessCheck, MemberReadiness>();
         builder.Services.AddSingleton<ForeignStoreCheck>(
             provider => new MemberReadiness(provider.GetRequiredService<RegionMembership>()).HasForeignStore);
+        builder.Services.AddSingleton<WorkerStoreCheck>(
+            provider => () => provider.GetRequiredService<RegionMembership>().WorkerStores);
     }
 
     private sealed class MemberReadiness(RegionMembership membership) : IReadinessCheck

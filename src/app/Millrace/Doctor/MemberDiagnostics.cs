@@ -12,7 +12,7 @@ internal sealed class MemberDiagnostics : IDisposable
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan WarningSkew = TimeSpan.FromSeconds(3);
     private const string StoreMismatchAdvice =
-        "those workers cannot process durable jobs. The edge's log lists them (event 3046). "
+        "those workers cannot process durable jobs. Their logs name the setting (event 4140). "
         + "Use the same Storage settings for all processes";
 
     private readonly HttpClient _client = new(HttpHandlers.CreateInternal())

@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Configuration;
-using Millrace.Core.Objects;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Admission;
@@ -45,17 +44,6 @@ public static class DispatchComposition
         services.AddSingleton<IConverter>(provider => provider.GetRequiredService<Dispatcher>());
         return services;
     }
-
-    /// <summary>
-    /// Registers the check that remote workers use the same object store as this edge, which durable jobs depend on.
-    /// Requires a <see cref="StoreIdentity"/>.
-    /// </summary>
-    public static IServiceCollection AddWorkerStores(this IServiceCollection services) =>
-        services.AddSingleton(provider =>
-        {
-            var fleet = provider.GetRequiredService<Fleet>();
-            return new WorkerStores(provider.GetRequiredService<StoreIdentity>(), () => fleet.Stores);
-        });
 
     /// <summary>
     /// Registers the <see cref="IEdgeLink"/> for an in-process worker that serves only this edge. Disables hedging,

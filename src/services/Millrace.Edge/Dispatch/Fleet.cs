@@ -55,15 +55,6 @@ internal sealed class Fleet(TimeProvider time) : IWorkerBuilds
         }
     }
 
-    /// <summary>The object store identity that each worker reported, or null for a worker that reported none.</summary>
-    public IReadOnlyList<string?> Stores
-    {
-        get
-        {
-            lock (_lock) return [.. _members.Values.Select(member => member.Worker.Store)];
-        }
-    }
-
     /// <summary>Adds a worker that has opened a session.</summary>
     /// <param name="replaced">Called when a new session from the same worker instance replaces this one.</param>
     public Membership Join(WorkerIdentity worker, Action replaced)

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Options;
 using Millrace.Core.Retries;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Edge.Dispatch;
-using Millrace.Edge.Http.Health;
 
 namespace Millrace.Edge.Internal;
 
@@ -15,9 +14,7 @@ namespace Millrace.Edge.Internal;
 /// any reason. Pings detect an unresponsive worker.
 /// </summary>
 internal sealed partial class SessionEndpoint(
-    Dispatcher open, Fleet fleet, IOptions<InternalOptions> options, TimeProvider time,
-    ILogger<SessionEndpoint> log,
-    WorkerStores? stores = null)
+    Dispatcher open, Fleet fleet, IOptions<InternalOptions> options, TimeProvider time, ILogger<SessionEndpoint> log)
 {
     /// <summary>Runs one session until it ends.</summary>
     /// <param name="stopping">Signals that the edge is shutting down, which ends the session gracefully.</param>
@@ -32,9 +29,7 @@ internal sealed partial class SessionEndpoint(
         var upgrade = context.Features.GetRequiredFeature<SessionUpgrade>();
         var session = new WorkerSession(socket, upgrade, open, fleet, options.Value, time);
         if (await ReceiveHelloAsync(session, context) is not { } worker) return;
-        var store = context.Request.Headers[WorkerProtocolHttp.Store].FirstOrDefault();
-        if (stores is not null) CheckStore(stores, worker.Name, store);
-        await ServeAsync(session, worker with { Store = store }, stopping);
+        await ServeAsync(session, worker, stopping);
     }
 
     private async Task<WorkerIdentity?> ReceiveHelloAsync(WorkerSession session, HttpContext context)
@@ -52,12 +47,6 @@ internal sealed partial class SessionEndpoint(
             else LogHelloAbandoned(peer);
         }
         return null;
-    }
-
-    private void CheckStore(WorkerStores stores, string worker, string? store)
-    {
-        if (store is null) LogUntoldStore(worker);
-        else if (stores.IsMismatch(store)) LogOtherStore(worker);
     }
 
     private async Task ServeAsync(WorkerSession session, WorkerIdentity worker, CancellationToken stopping)
@@ -91,16 +80,6 @@ internal sealed partial class SessionEndpoint(
     [LoggerMessage(
         3042, LogLevel.Information, "Worker {Worker} ({Instance}) connected with {Kernels} kernels, build {Build}.")]
     private partial void LogJoined(string worker, Guid instance, int kernels, string build);
-
-    [LoggerMessage(3046, LogLevel.Error,
-        "Worker {Worker} does not use the same object store as this edge and cannot process its durable jobs. "
-        + "Configure the same Storage settings on both.")]
-    private partial void LogOtherStore(string worker);
-
-    [LoggerMessage(3047, LogLevel.Warning,
-        "Worker {Worker} runs an older build that does not report its object store. Verify that it uses the same "
-        + "store as this edge.")]
-    private partial void LogUntoldStore(string worker);
 
     [LoggerMessage(3043, LogLevel.Information, "Worker {Worker} ({Instance}) disconnected: {Reason}")]
     private partial void LogLeft(string worker, Guid instance, string reason);

@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Jobs;
@@ -18,12 +18,18 @@ namespace Millrace.Edge.Jobs;
 /// </summary>
 internal sealed partial class JobAcceptance(
     IObjectStore store, JobRepository objects, ITicketQueue queue, IOptions<JobsOptions> options, TimeProvider time,
-    ILogger<JobAcceptance> log, WorkerStores? workers = null)
+    ILogger<JobAcceptance> log, WorkerStoreCheck? workerStores = null)
 {
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PendingRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PendingPoll = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
+
+    private static readonly Problem NoWorkerForStore = Problem.Create(
+        ProblemKinds.StoreUnavailable, "No worker uses this server's object store (event 4140 in their logs).") with
+    {
+        RetryAfter = TimeSpan.FromSeconds(30),
+    };
 
     /// <summary>
     /// Accepts a job or returns an error. A client disconnect does not cancel the operation, which is limited by
@@ -31,7 +37,7 @@ internal sealed partial class JobAcceptance(
     /// </summary>
     public async Task<Result<AcceptedJob, Problem>> AcceptAsync(JobDraft draft)
     {
-        if (workers?.MismatchError is { } refusal) return refusal;
+        if (workerStores?.Invoke() == WorkerStores.AllDiffer) return NoWorkerForStore;
         using var timeout = new CancellationTokenSource(options.Value.AcceptTimeout, time);
         return draft.Key is { } key
             ? await AcceptKeyedAsync(draft, key, timeout.Token)

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Time.Testing;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Members;
@@ -150,6 +151,47 @@ public sealed class RegionMembershipTests : IDisposable
         Assert.True(worker.TakesJobs);
     }
 
+    [Theory]
+    [InlineData(WorkerStores.None)]
+    [InlineData(WorkerStores.Same, "images", "images")]
+    [InlineData(WorkerStores.Unverified, "images", "unread")]
+    [InlineData(WorkerStores.SomeDiffer, "images", "typo")]
+    [InlineData(WorkerStores.SomeDiffer, "unread", "")]
+    [InlineData(WorkerStores.AllDiffer, "typo", "")]
+    public async Task WorkerStores_OfAnEdge_SummarizesTheWorkers(WorkerStores expected, params string[] buckets)
+    {
+        var edge = await StartAsync(Member.Edge);
+        await StartAsync(Member.Sender, "other");
+        foreach (var bucket in buckets)
+        {
+            Start(Member.Worker, bucket, bucket switch
+            {
+                "" => StoreIdentity.CreateNone(),
+                "unread" => StoreIdentity.CreateUnread(),
+                _ => await ReadIdentityAsync(bucket),
+            });
+        }
+
+        Run(seconds: 5);
+
+        Assert.Equal(expected, edge.WorkerStores);
+    }
+
+    [Fact]
+    public async Task WorkerStores_WhenTheEdgeReadsAReplacedIdFirst_StaysTheSame()
+    {
+        var identity = await ReadIdentityAsync("images");
+        var edge = Start(Member.Edge, "images", identity);
+        await StartAsync(Member.Worker);
+        await _buckets["images"].DeleteAsync(StoreIdentity.Key, CancellationToken.None);
+        await ReadIdentityAsync("images");
+
+        await identity.ReadAsync(_buckets["images"], NewId(), CancellationToken.None);
+        Run(seconds: 5);
+
+        Assert.Equal(WorkerStores.Same, edge.WorkerStores);
+    }
+
     [Fact]
     public async Task CellsMismatch_WhileSenderHasOldValue_IsReportedByAll()
     {
@@ -189,7 +231,8 @@ public sealed class RegionMembershipTests : IDisposable
 
     private RegionMembership Start(string role, string bucket, StoreIdentity identity, int cells = 4)
     {
-        var settings = new Dictionary<string, string> { ["Storage:Kind"] = "s3", ["Storage:S3:Bucket"] = bucket };
+        var kind = bucket.Length > 0 ? "s3" : "";
+        var settings = new Dictionary<string, string> { ["Storage:Kind"] = kind, ["Storage:S3:Bucket"] = bucket };
         var member = new RegionMembership(
             new Member(NewId(), role, "host", settings), identity,
             Options.Create(new RabbitQueueOptions { Cells = cells }), _services.GetRequiredService<IMeterFactory>(),

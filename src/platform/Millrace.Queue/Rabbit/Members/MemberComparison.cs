@@ -1,3 +1,4 @@
+using Millrace.Core.Membership;
 using static System.FormattableString;
 
 namespace Millrace.Queue.Rabbit.Members;
@@ -35,6 +36,24 @@ internal static class MemberComparison
             : $"The edge {edge.Host} has the same Storage settings, but they lead to another store. Check the "
                 + "credentials, DNS and mounts.";
         return "This process does not use the region's object store, so it takes no jobs or webhooks. " + advice;
+    }
+
+    /// <param name="formerStore">
+    /// The ID that the edge read first. Workers keep announcing it for a while after a deleted ID was replaced.
+    /// </param>
+    public static WorkerStores CompareWorkers(Member edge, string formerStore, IEnumerable<Member> members)
+    {
+        var workers = members.Where(member => member.Role == Member.Worker).ToList();
+        if (workers.Count == 0) return WorkerStores.None;
+        if (edge.Store is null) return WorkerStores.Unverified;
+        if (workers.TrueForAll(Differs)) return WorkerStores.AllDiffer;
+        if (workers.Exists(Differs)) return WorkerStores.SomeDiffer;
+        return workers.Exists(worker => worker.Store is null) ? WorkerStores.Unverified : WorkerStores.Same;
+
+        // A worker without an ID either has no store or has not read it yet.
+        bool Differs(Member worker) => worker.Store is null
+            ? worker.StorageSettings.Values.All(string.IsNullOrEmpty)
+            : worker.Store != edge.Store && worker.Store != formerStore;
     }
 
     /// <summary>Names a process that has another number of cells. Returns null if there is none.</summary>

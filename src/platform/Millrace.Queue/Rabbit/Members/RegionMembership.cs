@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 
 namespace Millrace.Queue.Rabbit.Members;
@@ -29,6 +30,7 @@ public sealed partial class RegionMembership
     private volatile bool _hasBelonged;
     private volatile string? _storeMismatch;
     private volatile string? _cellsMismatch;
+    private volatile WorkerStores _workerStores;
 
     /// <param name="self">This process, without its number of cells and the ID of its store.</param>
     public RegionMembership(
@@ -51,6 +53,9 @@ public sealed partial class RegionMembership
 
     /// <summary>The settings in which this process's store differs from the region's, or null.</summary>
     public string? StoreMismatch => _storeMismatch;
+
+    /// <summary>How the workers' stores compare with this process's.</summary>
+    public WorkerStores WorkerStores => _workerStores;
 
     /// <summary>The process whose number of cells differs from this one's, or null.</summary>
     public string? CellsMismatch => _cellsMismatch;
@@ -133,6 +138,7 @@ public sealed partial class RegionMembership
             var others = _table.Members.Where(other => other.Instance != _self.Instance).ToList();
             CompareStore(others);
             CompareCells(others);
+            _workerStores = MemberComparison.CompareWorkers(_self, _store.Text, others);
         }
     }
 

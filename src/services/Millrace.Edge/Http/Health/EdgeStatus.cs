@@ -1,5 +1,6 @@
 using Millrace.Core.Availability;
 using Millrace.Core.Identity;
+using Millrace.Core.Membership;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
@@ -11,7 +12,7 @@ namespace Millrace.Edge.Http.Health;
 /// tenants, not even their number.
 /// </summary>
 internal sealed class EdgeStatus(
-    IdentityCache? known = null, WorkerStores? stores = null, IWorkerBuilds? workers = null)
+    IdentityCache? known = null, WorkerStoreCheck? workerStores = null, IWorkerBuilds? workers = null)
 {
     public ServiceInfo AddTo(ServiceInfo info) => info with
     {
@@ -21,7 +22,7 @@ internal sealed class EdgeStatus(
                 KernelBuild.GetInputFormats(builds).Select(ImageFormats.Name),
                 KernelBuild.GetOutputFormats(builds).Select(ImageFormats.Name))
             : null,
-        WorkerStores = stores?.State,
+        WorkerStores = workerStores is null ? null : Name(workerStores()),
     };
 
     private static IdentityCopyInfo Describe(IdentityCache known) =>
@@ -30,6 +31,14 @@ internal sealed class EdgeStatus(
             AgeSeconds = known.Age is { } age ? Math.Round(age.TotalSeconds, 3) : null,
             MaxStalenessSeconds = known.MaxStaleness?.TotalSeconds,
         };
+
+    private static string Name(WorkerStores stores) => stores switch
+    {
+        WorkerStores.None => "none",
+        WorkerStores.Unverified => "unverified",
+        WorkerStores.Same => "same",
+        _ => "differs",
+    };
 
     private static string Name(IdentityFreshness freshness) => freshness switch
     {
