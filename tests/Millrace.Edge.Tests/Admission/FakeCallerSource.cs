@@ -29,7 +29,7 @@ internal sealed class FakeCallerSource(Func<string, TenantLimits?> limitsOf, int
 
     public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context)
     {
-        TenantHeader.Read(context.Request, out var tenant);
+        var tenant = TenantHeader.Read(context.Request).Value!;
         return new(new Caller(tenant, "key_1", KeyScopes.All, limitsOf(tenant), null));
     }
 

@@ -65,7 +65,7 @@ public sealed class FleetCapacityTests
             .ToList();
 
         Assert.Equal(275, turns.Count(turn => turn.IsCompleted));
-        foreach (var turn in turns) (await turn).Dispose();
+        foreach (var turn in turns) (await turn).Value!.Dispose();
     }
 
     private static Caller Caller() => new("tenant", null, KeyScopes.Convert, null, null);
@@ -76,7 +76,7 @@ public sealed class FleetCapacityTests
     private static int CountAdmitted(AdmissionGate gate)
     {
         var permits = new List<AdmissionPermit>();
-        while (gate.Enter(Caller(), Lane.Interactive, 1, TimeSpan.FromSeconds(30), out _) is { } permit)
+        while (gate.Enter(Caller(), Lane.Interactive, 1, TimeSpan.FromSeconds(30)).Value is { } permit)
             permits.Add(permit);
         permits.ForEach(permit => permit.Dispose());
         return permits.Count;

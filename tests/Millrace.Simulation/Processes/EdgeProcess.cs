@@ -43,7 +43,7 @@ internal sealed class EdgeProcess(Region region, SimProcess process, EdgeListene
         var step = parts.Gate.TakeToken(caller);
         region.Rates.RecordRequest(process, caller.Tenant, step.IsTaken, parts.Known.LiveEdges);
         if (!step.IsTaken) return SimResponse.Reject("rate");
-        var place = parts.Gate.Enter(caller, Lane.Interactive, UploadBytes, ConvertDeadline, out _);
+        var place = parts.Gate.Enter(caller, Lane.Interactive, UploadBytes, ConvertDeadline).Value;
         if (place is null) return SimResponse.Reject("slot");
         HeldSlots++;
         try

@@ -87,15 +87,19 @@ internal sealed class AdmissionGate
     /// <param name="lane">The lane as determined before the body is read.</param>
     /// <param name="bytes">The expected size of the body.</param>
     /// <param name="deadline">How long the client is willing to wait.</param>
-    /// <param name="refusal">The error, or null if the request is admitted.</param>
-    /// <returns>A permit to dispose when the request ends, or null if the request is rejected.</returns>
+    /// <returns>A permit to dispose when the request ends, or an error.</returns>
+    public Result<AdmissionPermit, Problem> Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline)
+    {
+        if (CheckLane(caller, lane, isKnown: lane != Lane.Interactive) is { } barred) return barred;
+        if (TryEnter(caller, lane, bytes, deadline, out var step) is { } permit) return permit;
+        return CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane);
+    }
+
     public AdmissionPermit? Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out Problem? refusal)
     {
-        refusal = CheckLane(caller, lane, isKnown: lane != Lane.Interactive);
-        if (refusal is not null) return null;
-        var permit = TryEnter(caller, lane, bytes, deadline, out var step);
-        if (permit is null) refusal = CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane);
-        return permit;
+        var admission = Enter(caller, lane, bytes, deadline);
+        refusal = admission.Error;
+        return admission.Value;
     }
 
     /// <summary>
@@ -103,20 +107,20 @@ internal sealed class AdmissionGate
     /// cancellation, returns the error of the last attempt. The caller must limit the number of waiting requests, and
     /// the memory of their sources.
     /// </summary>
-    public async Task<(AdmissionPermit? Permit, Problem? Refusal)> EnterWhenFreeAsync(
+    public async Task<Result<AdmissionPermit, Problem>> EnterWhenFreeAsync(
         Caller caller, Lane lane, TimeSpan deadline, CancellationToken cancellationToken)
     {
-        if (CheckLane(caller, lane, isKnown: true) is { } barred) return (null, barred);
+        if (CheckLane(caller, lane, isKnown: true) is { } barred) return barred;
         using var position = _waiting.Join(caller.Tenant, lane);
         await position.Turn.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         while (true)
         {
             Task finished;
             lock (_lock) finished = (_finished ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-            if (TryEnter(caller, lane, bytes: 0, deadline, out var step) is { } permit) return (permit, null);
+            if (TryEnter(caller, lane, bytes: 0, deadline, out var step) is { } permit) return permit;
             await finished.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (cancellationToken.IsCancellationRequested)
-                return (null, CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane));
+                return CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane);
         }
     }
 

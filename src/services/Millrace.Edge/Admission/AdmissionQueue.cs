@@ -13,7 +13,8 @@ internal sealed class AdmissionQueue(AdmissionGate gate, TimeProvider time)
     private readonly FairLimiter _slots = new(1);
 
     /// <summary>Waits for admission for at most the given time. The caller must dispose the result.</summary>
-    public async Task<AdmissionTurn> EnterAsync(Caller caller, Lane lane, TimeSpan limit, CancellationToken abandoned)
+    public async Task<Result<AdmissionTurn, Problem>> EnterAsync(
+        Caller caller, Lane lane, TimeSpan limit, CancellationToken abandoned)
     {
         // Half of the edge's slots stay available for uploads.
         _slots.Resize(Math.Max(1, gate.Limits.RequestsMax / 2));
@@ -23,15 +24,19 @@ internal sealed class AdmissionQueue(AdmissionGate gate, TimeProvider time)
         try
         {
             slot = await _slots.EnterAsync(caller.Tenant, 1, linked.Token);
-            var (permit, problem) = await gate.EnterWhenFreeAsync(caller, lane, limit, linked.Token);
-            if (permit is null) abandoned.ThrowIfCancellationRequested();
-            var turn = new AdmissionTurn(permit, problem, slot);
+            var admission = await gate.EnterWhenFreeAsync(caller, lane, limit, linked.Token);
+            if (!admission.IsSuccess)
+            {
+                abandoned.ThrowIfCancellationRequested();
+                return admission.Error;
+            }
+            var turn = new AdmissionTurn(admission.Value, slot);
             slot = null;
             return turn;
         }
         catch (OperationCanceledException) when (!abandoned.IsCancellationRequested)
         {
-            return new(null, OverloadErrors.From(AdmissionVerdict.WaitTooLong, gate.RetryAfter()), null);
+            return OverloadErrors.From(AdmissionVerdict.WaitTooLong, gate.RetryAfter());
         }
         finally
         {
@@ -40,16 +45,14 @@ internal sealed class AdmissionQueue(AdmissionGate gate, TimeProvider time)
     }
 }
 
-/// <summary>Either a permit or the reason for the rejection.</summary>
-internal sealed class AdmissionTurn(AdmissionPermit? permit, Problem? problem, FairPermit? slot) : IDisposable
+/// <summary>A permit, together with its slot in the <see cref="AdmissionQueue"/>.</summary>
+internal sealed class AdmissionTurn(AdmissionPermit permit, FairPermit slot) : IDisposable
 {
-    public AdmissionPermit? Permit => permit;
-
-    public Problem? Problem => problem;
+    public AdmissionPermit Permit => permit;
 
     public void Dispose()
     {
-        permit?.Dispose();
-        slot?.Dispose();
+        permit.Dispose();
+        slot.Dispose();
     }
 }

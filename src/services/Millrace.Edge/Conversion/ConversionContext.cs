@@ -1,4 +1,5 @@
 using Millrace.Core.Tickets;
+using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Transforms;
@@ -38,4 +39,8 @@ internal sealed record ConversionContext(string RequestId, string TraceParent, s
     /// <summary>The transform that determines the lane, the frame limits and the usage class.</summary>
     public Transform Workload =>
         Info is null ? Transform : ConversionRequest.InspectionWorkload with { Page = Info.Page };
+
+    /// <param name="header">The header of the uploaded image, or null if it is unreadable.</param>
+    public ConversionContext WithUpload(Upload upload, ImageHeader? header) =>
+        this with { Header = header, BytesIn = upload.Source.Length + upload.Watermark.Length };
 }

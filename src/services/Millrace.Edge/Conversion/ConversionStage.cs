@@ -38,7 +38,7 @@ internal sealed partial class ConversionStage(
         ConversionContext call, Upload upload, AdmissionPermit admitted, CancellationToken aborted,
         CancellationToken cancellationToken)
     {
-        if (call.Info is null && written.Check(call) is { } unwritten) return new(null, unwritten);
+        if (call.Info is null && written.Check(call) is { } unwritten) return new(unwritten);
         var outcome = await ConvertAsync(call, upload, aborted, cancellationToken);
         outcome = outcome.LimitBytes(call.ResultBytesMax);
 
@@ -47,9 +47,10 @@ internal sealed partial class ConversionStage(
         if (admitted.Pin() is { } shed)
         {
             outcome.Image?.Dispose();
-            return new(null, shed, outcome.Timing);
+            return new(shed, outcome.Timing);
         }
-        return new(outcome.Image, outcome.Image is null ? ToProblem(call, outcome) : null, outcome.Timing);
+        if (outcome.Image is null) return new(ToProblem(call, outcome), outcome.Timing);
+        return new(outcome.Image, outcome.Timing);
     }
 
     private async Task<ConversionOutcome> ConvertAsync(
@@ -110,9 +111,11 @@ internal sealed partial class ConversionStage(
     private partial void LogKernelDied(string code, string job);
 }
 
-/// <summary>The result of the conversion stage: either an image, which the caller must dispose, or an error.</summary>
+/// <summary>The result of the conversion stage.</summary>
+/// <param name="Image">The image, which the caller must dispose, or an error.</param>
+/// <param name="Timing">The time spent, also by a conversion that failed.</param>
 internal readonly record struct ConversionStageResult(
-    ConvertedImage? Image, Problem? Problem, ConversionTiming Timing = default);
+    Result<ConvertedImage, Problem> Image, ConversionTiming Timing = default);
 
 /// <summary>Rejects an output format that some workers cannot encode, before the image is dispatched.</summary>
 /// <param name="workers">The worker builds. If null, the check is left to the workers.</param>

@@ -5,6 +5,7 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Edge.Conversion;
 
@@ -47,12 +48,15 @@ internal sealed class ConvertEndpoint(
     private async Task<Problem?> ReceiveAsync(HttpContext context, RequestUsage usage, bool isInfo, NamedSource? named)
     {
         var (request, caller) = (context.Request, AuthenticatedCaller.From(context).Caller);
-        (usage.Call, var problem) = ReadHead(request, usage.Call, isInfo, named);
-        if ((problem ?? PlanErrors.CheckBudget(caller, time)) is { } rejection) return rejection;
+        var call = ReadHead(request, usage.Call, isInfo, named);
+        if (!call.IsSuccess) return call.Error;
+        usage.Call = call.Value;
+        if (PlanErrors.CheckBudget(caller, time) is { } exceeded) return exceeded;
 
         var bytes = request.ContentLength ?? HashedBuffer.InitialBytes;
-        using var permit = gate.Enter(caller, usage.Call.RequestedLane, bytes, _options.RequestTimeout, out problem);
-        if (permit is null) return problem;
+        var admission = gate.Enter(caller, usage.Call.RequestedLane, bytes, _options.RequestTimeout);
+        using var permit = admission.Value;
+        if (permit is null) return admission.Error;
         var admitted = usage.Elapsed;
 
         var reading = await ReadSourceAsync(context, usage.Call, permit, named);
@@ -71,20 +75,25 @@ internal sealed class ConvertEndpoint(
         return await named.ReadAsync(call, permit, deadline);
     }
 
-    private (ConversionContext Call, Problem? Problem) ReadHead(
+    private Result<ConversionContext, Problem> ReadHead(
         HttpRequest request, ConversionContext call, bool isInfo, NamedSource? named)
     {
         var query = named?.Query ?? request.QueryString.Value ?? "";
-        return isInfo ? head.ReadInfo(request, call, query) : head.Read(request, call, query);
+        return isInfo ? RequestHead.ReadInfo(request, call, query) : head.Read(request, call, query);
     }
 
     private async Task<Problem?> ConvertAsync(ConvertResponse response, Upload upload, AdmissionPermit permit)
     {
         var (context, usage) = (response.Context, response.Usage);
-        var (call, problem) = SourceResolution.Resolve(usage.Call, upload, context.Request.Headers.Accept.ToString());
+        var resolution = SourceResolution.Resolve(usage.Call, upload, context.Request.Headers.Accept.ToString());
+        if (!resolution.IsSuccess)
+        {
+            usage.Call = usage.Call.WithUpload(upload, HeaderProbe.Read(upload.Source.Span).Value);
+            return resolution.Error;
+        }
+        var call = resolution.Value;
         usage.Call = call;
-        problem ??= permit.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Workload));
-        if (problem is not null) return problem;
+        if (permit.SwitchLane(LaneSelector.SelectLane(call.Header!, call.Workload)) is { } barred) return barred;
         call = call with { Transform = SourceResolution.ApplyFocalPoint(call, upload) };
 
         var tag = call.Info is { } info
@@ -94,13 +103,13 @@ internal sealed class ConvertEndpoint(
             return responder.SendNotModified(response with { Tag = cached });
 
         var hashes = InfoResponse.ComputeHashes(upload.Source, call.Info);
-        var result = await RunConversionAsync(context, call, upload, permit);
-        usage.Timing = result.Timing;
-        using var image = result.Image;
+        var (result, timing) = await RunConversionAsync(context, call, upload, permit);
+        usage.Timing = timing;
+        using var image = result.Value;
         // The client decides how long the response takes, so other requests must not wait for it.
         upload.Dispose();
         permit.Dispose();
-        return image is null ? result.Problem : await responder.SendAsync(response with { Tag = tag }, image, hashes);
+        return image is null ? result.Error : await responder.SendAsync(response with { Tag = tag }, image, hashes);
     }
 
     private async Task<ConversionStageResult> RunConversionAsync(

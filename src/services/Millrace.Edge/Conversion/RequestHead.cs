@@ -34,34 +34,35 @@ internal sealed class RequestHead(ImageLimits limits, CallerPresets presets)
         presets.AddHint(problem, AuthenticatedCaller.From(context).Caller);
 
     /// <summary>Validates the request, and adds the transform in <paramref name="query"/> to the context.</summary>
-    public (ConversionContext Call, Problem? Problem) Read(HttpRequest request, ConversionContext call, string query)
+    public Result<ConversionContext, Problem> Read(HttpRequest request, ConversionContext call, string query)
     {
-        var media = MediaKinds.From(request);
-        if (!HttpMethods.IsGet(request.Method)
-            && (CheckMedia(request, media) ?? CheckLength(request, media, call.Limits)) is { } problem)
-        {
-            return (call, problem);
-        }
+        if (CheckBody(request, call.Limits) is { } unusable) return unusable;
         var parsing = PresetParser.Parse(query, GetPresets(request.HttpContext));
         if (!parsing.IsSuccess)
-            return (call, WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Error))));
+            return WithConnectionClose(AddPresetHint(request.HttpContext, ToProblem(parsing.Error)));
         var (transform, namesPosition) = parsing.Value;
-        call = call with { Transform = transform, NamesPosition = namesPosition };
-        return (call, CheckWatermark(transform, media));
+        if (CheckWatermark(transform, MediaKinds.From(request)) is { } mismatch) return mismatch;
+        return call with { Transform = transform, NamesPosition = namesPosition };
     }
 
     /// <summary>Validates an info request, whose query string selects the metadata to return.</summary>
-    public (ConversionContext Call, Problem? Problem) ReadInfo(
-        HttpRequest request, ConversionContext call, string query)
+    public static Result<ConversionContext, Problem> ReadInfo(HttpRequest request, ConversionContext call, string query)
     {
-        if (Read(request, call, query: "").Problem is { } problem) return (call, problem);
+        if (CheckBody(request, call.Limits) is { } unusable) return unusable;
         var reading = InfoUrlReader.ReadQuery(query);
-        if (reading.Error is not { } error) return (call with { Info = reading.Value }, null);
-        return (call, WithConnectionClose(new(ProblemKinds.BadParameter, error.ToString())
+        if (reading.Error is not { } error) return call with { Info = reading.Value };
+        return WithConnectionClose(new(ProblemKinds.BadParameter, error.ToString())
         {
             Parameter = error.Option,
             Allowed = error.Allowed,
-        }));
+        });
+    }
+
+    private static Problem? CheckBody(HttpRequest request, ImageLimits limits)
+    {
+        if (HttpMethods.IsGet(request.Method)) return null;
+        var media = MediaKinds.From(request);
+        return CheckMedia(request, media) ?? CheckLength(request, media, limits);
     }
 
     private static Problem? CheckMedia(HttpRequest request, MediaKind media) => media == MediaKind.Unsupported

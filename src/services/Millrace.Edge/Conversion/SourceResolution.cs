@@ -14,14 +14,12 @@ internal static class SourceResolution
 {
     /// <summary>Validates the upload and resolves the transform.</summary>
     /// <param name="accept">The Accept header, which selects the output format for <c>format=auto</c>.</param>
-    /// <returns>The context with everything that was found, and an error if the image cannot be converted.</returns>
-    public static (ConversionContext Call, Problem? Problem) Resolve(
-        ConversionContext call, Upload upload, string accept)
+    public static Result<ConversionContext, Problem> Resolve(ConversionContext call, Upload upload, string accept)
     {
         var first = SourceCheck.Check(upload.Source.Span, 1, call.Limits);
-        call = call with { Header = first.Header, BytesIn = upload.Source.Length + upload.Watermark.Length };
-        if (ToProblem(first) is { } unreadable) return (call, unreadable);
+        if (ToProblem(first) is { } unreadable) return unreadable;
         var source = first.Header!;
+        call = call.WithUpload(upload, source);
         call = call with { Transform = call.Transform.KeepAnimation(source), ResultBytesMax = call.Transform.BytesMax };
         if (call.Transform.Format.IsAuto)
         {
@@ -33,7 +31,7 @@ internal static class SourceResolution
 
         // The limits on the total of all frames apply only if the output has more than one frame.
         var all = SourceCheck.Check(source, call.Workload.GetMaxDecodedFrames(source.Format), call.Limits);
-        return ToProblem(all) is { } tooLarge ? (call, tooLarge) : ResolveWatermark(call, upload);
+        return ToProblem(all) is { } tooLarge ? tooLarge : ResolveWatermark(call, upload);
     }
 
     /// <summary>Returns the transform of a resolved context, with the focal point of its source.</summary>
@@ -42,26 +40,25 @@ internal static class SourceResolution
             ? point.ApplyTo(call.Transform, ShapeProbe.AddShape(call.Header!, upload.Source.Span))
             : call.Transform;
 
-    private static (ConversionContext, Problem?) ResolveWatermark(ConversionContext call, Upload upload)
+    private static Result<ConversionContext, Problem> ResolveWatermark(ConversionContext call, Upload upload)
     {
         if (!call.Transform.HasImageWatermark())
         {
-            return (call, upload.WatermarkHash is null ? null : Mismatch(
-                "The request includes a watermark image, but the transform does not use one."));
+            if (upload.WatermarkHash is null) return call;
+            return Mismatch("The request includes a watermark image, but the transform does not use one.");
         }
         if (upload.WatermarkHash is null)
-            return (call, Mismatch("The transform requires a watermark image, but none was uploaded."));
+            return Mismatch("The transform requires a watermark image, but none was uploaded.");
         var name = Watermark.Sha256 + System.Convert.ToHexStringLower(upload.WatermarkHash);
         if (call.Transform.GetWatermarks().Any(
             mark => mark is { IsText: false, Source: not Watermark.Upload } && mark.Source != name))
         {
-            return (call, Mismatch(
-                $"The checksum of the uploaded watermark is {name}, which differs from the watermark parameter."));
+            return Mismatch(
+                $"The checksum of the uploaded watermark is {name}, which differs from the watermark parameter.");
         }
         var verdict = SourceCheck.Check(upload.Watermark.Span, 1, call.Limits);
-        return (
-            call with { Transform = call.Transform.WithWatermarkHashes(_ => upload.WatermarkHash) },
-            verdict.Failure is null ? null : Problem.Create(ProblemKinds.WatermarkUnreadable, verdict.Reason));
+        if (verdict.Failure is not null) return Problem.Create(ProblemKinds.WatermarkUnreadable, verdict.Reason);
+        return call with { Transform = call.Transform.WithWatermarkHashes(_ => upload.WatermarkHash) };
     }
 
     private static Problem Mismatch(string found) => Problem.Create(ProblemKinds.WatermarkMismatch, found);

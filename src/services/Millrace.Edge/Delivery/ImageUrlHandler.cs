@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Routing.Patterns;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Pipeline;
@@ -39,19 +40,8 @@ internal sealed class ImageUrlHandler(
             return next(context);
         context.SetEndpoint(Route);
         if (HttpMethods.IsOptions(context.Request.Method)) return RespondToOptions(context.Response);
-        if (secret.Check(context.Request) is { } denied) return ProblemWriter.WriteAsync(context, denied);
-
-        // Nothing is fetched, rate-limited or metered until the signature has been verified.
-        var result = parser.Parse(context.Request, target);
-        if (!result.IsSuccess) return ProblemWriter.WriteAsync(context, result.Error);
-        var parsed = result.Value;
-        var url = parsed.Request.Url;
-        RequestLogData.From(context).Source = url.IsSourceEncrypted ? LoggedSource.Encrypted : url.Source;
-        var caller = parsed.Request.Owner.Caller;
-        EdgeResponseClassifier.Include(context);
-        context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
-        if (rates.Check(context, caller) is { } limited) return ProblemWriter.WriteAsync(context, limited);
-        return RespondAsync(context, parsed);
+        var parsed = Authorize(context, target);
+        return parsed.IsSuccess ? RespondAsync(context, parsed.Value) : ProblemWriter.WriteAsync(context, parsed.Error);
     }
 
     /// <summary>Serves a request that is authorized and within the rate limit.</summary>
@@ -61,6 +51,20 @@ internal sealed class ImageUrlHandler(
         return errors.HandleAsync(
             context, new RequestUsage(parsed.Request.CreateContext(identity), time),
             async (http, usage) => WithDialectStatus(await ServeOrFallBackAsync(http, usage, parsed), parsed.Request));
+    }
+
+    // Nothing is fetched, rate-limited or metered until the signature has been verified.
+    private Result<ParsedRequest, Problem> Authorize(HttpContext context, string target)
+    {
+        if (secret.Check(context.Request) is { } denied) return denied;
+        var parsed = parser.Parse(context.Request, target);
+        if (!parsed.IsSuccess) return parsed;
+        var (url, caller) = (parsed.Value.Request.Url, parsed.Value.Request.Owner.Caller);
+        RequestLogData.From(context).Source = url.IsSourceEncrypted ? LoggedSource.Encrypted : url.Source;
+        EdgeResponseClassifier.Include(context);
+        context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
+        if (rates.Check(context, caller) is { } limited) return limited;
+        return parsed;
     }
 
     // Usage and metrics record the status code that the client receives.
@@ -95,8 +99,8 @@ internal sealed class ImageUrlHandler(
     {
         // Sources are authorized before the lookup, because the policy may have changed since a result was cached.
         if (!sources.IsSourceAllowed(parsed.Request.Source)) return SourceProblems.NotAllowed();
-        var (request, problem) = await ResolveAsync(parsed.Request, context.RequestAborted);
-        if (problem is not null) return problem;
+        var resolution = await ResolveAsync(parsed.Request, context.RequestAborted);
+        if (resolution.Value is not { } request) return resolution.Error;
 
         var key = request is { Watermarks: [], Original: null } ? parsed.Key : CacheKey.Compute(request);
         var conditions = request.Status == StatusCodes.Status200OK
@@ -105,7 +109,10 @@ internal sealed class ImageUrlHandler(
         using var shared = pipeline.FindInMemory(request, key) is { } hit
             ? SharedResult.Own(hit)
             : await flights.RunAsync(
-                new(request, key, new(usage.Call.RequestId, usage.Call.TraceParent), conditions),
+                new(request, key, new(usage.Call.RequestId, usage.Call.TraceParent), conditions)
+                {
+                    Times = StageTimes.GetOrStart(context, time),
+                },
                 context.RequestAborted);
 
         if (shared.Result is ImageResult.Ready { Status: CacheStatus.Stale }) refresher.Start(request, key);
@@ -113,16 +120,15 @@ internal sealed class ImageUrlHandler(
     }
 
     // Adds the parts of the cache key that the URL does not contain.
-    private async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
+    private async ValueTask<Result<ImageRequest, Problem>> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
     {
         // A preview has already selected its original, which can be in the trash.
-        if (request.Original is null)
+        if (request.Original is null && OriginalPath.IsSource(request.Url.Source))
         {
-            var (original, problem) = await originals.ResolveAsync(
-                request.Owner.Caller, request.Url.Source, cancellationToken);
-            if (problem is not null) return (request, problem);
-            if (original is not null) request = request with { Original = original };
+            var original = await originals.ResolveAsync(request.Owner.Caller, request.Url.Source, cancellationToken);
+            if (!original.IsSuccess) return original.Error;
+            request = request with { Original = original.Value };
         }
         if (request.Original?.Stored.FocalPoint is { } point)
             request = request with { Url = request.Url.WithFocalPoint(point) };

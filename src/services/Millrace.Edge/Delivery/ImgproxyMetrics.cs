@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Telemetry;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Delivery.Pipeline;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
 
@@ -92,17 +93,16 @@ internal sealed class ImgproxyMetrics
         {
             Interlocked.Decrement(ref _inProgress);
             _duration.Record(_time.GetElapsedTime(began).TotalSeconds);
+            RecordSpans(context.Features.Get<StageTimes>());
             RecordOutcome(context);
         }
     }
 
-    public void RecordDownload(TimeSpan took) => RecordSpan("downloading_source_image", took);
-
-    /// <param name="converting">Zero if the image did not reach a kernel.</param>
-    public void RecordConversion(TimeSpan waiting, TimeSpan converting)
+    private void RecordSpans(StageTimes? times)
     {
-        RecordSpan("queue", waiting);
-        if (converting > TimeSpan.Zero) RecordSpan("processing_image", converting);
+        if (times?.Downloading is { } downloading) RecordSpan("downloading_source_image", downloading);
+        if (times?.Waiting is { } waiting) RecordSpan("queue", waiting);
+        if (times?.Converting is { } converting) RecordSpan("processing_image", converting);
     }
 
     private void RecordSpan(string span, TimeSpan took) =>

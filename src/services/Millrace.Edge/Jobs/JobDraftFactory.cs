@@ -32,9 +32,11 @@ internal sealed class JobDraftFactory(
         var source = default(DraftImage);
         foreach (var (name, transform, namesPosition) in requested.Transforms)
         {
-            var (resolved, problem) = SourceResolution.Resolve(call with { Transform = transform }, upload, accept);
-            problem ??= written.Check(resolved) ?? CheckBytesMax(resolved);
-            if (problem is not null) return (null, WithTransformName(problem, name, requested));
+            var resolution = SourceResolution.Resolve(call with { Transform = transform }, upload, accept);
+            if (!resolution.IsSuccess) return (null, WithTransformName(resolution.Error, name, requested));
+            var resolved = resolution.Value;
+            if ((written.Check(resolved) ?? CheckBytesMax(resolved)) is { } problem)
+                return (null, WithTransformName(problem, name, requested));
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
             var final = SourceResolution.ApplyFocalPoint(resolved with { NamesPosition = namesPosition }, upload);
             if (IsQuarantined(call.Tenant, source, final, upload))

@@ -29,8 +29,9 @@ internal sealed class JobRequestReader(
         var problem = JobRequest.Split(http, out var query, out var webhook, out var keep)
             ?? Check(context, webhook, keep);
         if (problem is not null) return (null, problem);
-        (var call, problem) = head.Read(http, head.CreateContext(context), query);
-        return (new([new(JobTransform.DefaultName, call.Transform, call.NamesPosition)], null, webhook, keep), problem);
+        var reading = head.Read(http, head.CreateContext(context), query);
+        if (reading.Value is not { } call) return (null, reading.Error);
+        return (new([new(JobTransform.DefaultName, call.Transform, call.NamesPosition)], null, webhook, keep), null);
     }
 
     /// <summary>Reads the body, and the image that a JSON body names. The caller must dispose the upload.</summary>

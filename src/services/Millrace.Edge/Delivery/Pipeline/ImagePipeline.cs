@@ -7,9 +7,7 @@ using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Problems;
-using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 
 namespace Millrace.Edge.Delivery.Pipeline;
@@ -21,6 +19,9 @@ internal sealed record ImageWork(ImageRequest Request, UInt128 Key, RequestIdent
 {
     /// <summary>Whether the work is a background refresh, which must contact the origin.</summary>
     public bool IsRefresh { get; init; }
+
+    /// <summary>Receives the duration of each stage. Null if no request is waiting.</summary>
+    public StageTimes? Times { get; init; }
 }
 
 /// <summary>
@@ -28,8 +29,7 @@ internal sealed record ImageWork(ImageRequest Request, UInt128 Key, RequestIdent
 /// </summary>
 internal sealed class ImagePipeline(
     ImageCache cache, ImageSources sources, ImageProcessor processor, ResultFactory results,
-    ReadAheadGate readAhead, IOptions<ImageCacheOptions> options, TimeProvider time,
-    ImgproxyMetrics? imgproxy = null)
+    ReadAheadGate readAhead, IOptions<ImageCacheOptions> options, TimeProvider time)
 {
     /// <summary>Returns a cached result if one can be served without waiting for any I/O, or null otherwise.</summary>
     public ImageResult? FindInMemory(ImageRequest request, UInt128 key)
@@ -47,94 +47,76 @@ internal sealed class ImagePipeline(
         var cached = Evaluate(request, entry);
         if (cached is not null && !work.IsRefresh && TryServe(request, cached) is { } hit) return hit;
 
-        // A conditional fetch helps only if a 304 response from the origin is enough to answer the request.
-        var known = cached is { Decision.IsCurrent: true } ? cached.Decision.Source
-            : work.Conditions.IsEmpty ? null
-            : cache.Sources.Find(request.Source);
-        var attempt = new Attempt(work, lease, cached, time.GetTimestamp());
+        var attempt = new Attempt(work, lease, cached);
+        var known = FindKnownSource(attempt);
 
         // A request that may need no conversion does not wait behind those that do.
         return cached is not null || known is not null || request.Url.IsRaw
-            ? await FetchAsync(attempt, known, abandoned)
-            : await readAhead.RunAsync(request.Source, () => FetchAsync(attempt, known, abandoned), abandoned);
+            ? await ProduceAsync(attempt, known, abandoned)
+            : await readAhead.RunAsync(request.Source, () => ProduceAsync(attempt, known, abandoned), abandoned);
     }
 
-    private async Task<ImageResult> FetchAsync(Attempt attempt, KnownSource? known, CancellationToken abandoned)
+    // A conditional fetch helps only if a 304 response from the origin is enough to answer the request.
+    private KnownSource? FindKnownSource(Attempt attempt)
     {
-        var (request, began) = (attempt.Work.Request, time.GetTimestamp());
-        using var source = await SourceDownload.FetchAsync(
-            sources, request.Source, request.Limits,
-            read => read with
-            {
-                Known = known?.Version ?? SourceVersion.None,
-                Stills = request.Still is { } still ? [still] : [],
-                IsWide = attempt.IsWide,
-            },
-            abandoned);
-        var took = time.GetElapsedTime(began);
-        imgproxy?.RecordDownload(took);
-        attempt = attempt with { Downloading = attempt.Downloading + took };
-        return source.Result switch
+        if (attempt.Cached is { Decision.IsCurrent: true } cached) return cached.Decision.Source;
+        return attempt.Work.Conditions.IsEmpty ? null : cache.Sources.Find(attempt.Work.Request.Source);
+    }
+
+    private async Task<ImageResult> ProduceAsync(Attempt attempt, KnownSource? known, CancellationToken abandoned)
+    {
+        var (work, version) = (attempt.Work, known?.Version ?? SourceVersion.None);
+        using var first = await processor.DownloadAsync(work, version, isWide: false, abandoned);
+        if (first.Result is SourceFetchResult.NotModified confirmed)
         {
-            SourceFetchResult.Fetched fetched => await ProcessAsync(attempt, source, fetched, abandoned),
-            SourceFetchResult.Failed failed => await FailAsync(attempt, failed),
-            SourceFetchResult.NotModified confirmed => await ConfirmAsync(
-                attempt, known! with { Version = confirmed.Version, IsUnavailable = false }, abandoned),
-            _ => throw new InvalidOperationException("Unknown fetch result."),
-        };
+            var current = known! with { Version = confirmed.Version, IsUnavailable = false };
+            await RecordAsync(attempt, current);
+            if (TryAvoidConversion(attempt, current) is { } unchanged) return unchanged;
+            first.Dispose();
+        }
+
+        // A conversion needs the body, which a 304 response does not have.
+        using var source = first.Result is SourceFetchResult.NotModified
+            ? await processor.DownloadAsync(work, SourceVersion.None, isWide: false, abandoned)
+            : first;
+        var result = await ProcessAsync(attempt, source, abandoned);
+        if (!NeedsWiderExcerpt(result, source)) return result;
+
+        source.Dispose();
+        using var wider = await processor.DownloadAsync(work, SourceVersion.None, isWide: true, abandoned);
+        return await ProcessAsync(attempt, wider, abandoned);
     }
 
-    private async Task<ImageResult> ConfirmAsync(Attempt attempt, KnownSource source, CancellationToken abandoned)
+    private async Task<ImageResult> ProcessAsync(Attempt attempt, SourceDownload source, CancellationToken abandoned)
     {
-        await RecordAsync(attempt, source);
-        return TryAvoidConversion(attempt, source) ?? await FetchAsync(attempt, known: null, abandoned);
-    }
+        if (source.Result is SourceFetchResult.Failed failed) return await FailAsync(attempt, failed);
+        var fetched = (SourceFetchResult.Fetched)source.Result;
+        var (request, upload) = (attempt.Work.Request, fetched.Upload);
 
-    private async Task<ImageResult> ProcessAsync(
-        Attempt attempt, SourceDownload source, SourceFetchResult.Fetched fetched, CancellationToken abandoned)
-    {
-        var (work, upload) = (attempt.Work, fetched.Upload);
-        var (header, problem) = ImageProcessor.Probe(work.Request, fetched);
+        var header = ImageProcessor.ReadHeader(upload.Source.Span);
         var known = header is null ? null : new KnownSource(fetched.Version, fetched.Identity, header);
         await RecordAsync(attempt, known);
-        if (problem is not null) return new ImageResult.Failed(problem, header, upload.Source.Length);
+        if (ImageProcessor.Check(request, fetched, header) is { } problem)
+            return new ImageResult.Failed(problem, header, upload.Source.Length);
         if (TryAvoidConversion(attempt, known) is { } unchanged) return unchanged;
 
-        var representation = results.Describe(
-            work.Request, fetched.Version, fetched.Identity, header, upload.Source.Length);
-        if (ResultFactory.IsPassthrough(work.Request, header))
-            return ResultFactory.FromSource(work.Request, representation, upload, source.Transfer());
+        var representation = results.Describe(request, fetched.Version, fetched.Identity, header, upload.Source.Length);
+        if (ResultFactory.IsPassthrough(request, header))
+            return ResultFactory.FromSource(request, representation, upload, source.Transfer());
 
-        var (image, failure, timing) = await ConvertAsync(attempt, upload, header!, abandoned);
-        if (NeedsWiderExcerpt(attempt, failure, upload.Source.Span))
-        {
-            source.Dispose();
-            return await FetchAsync(attempt with { IsWide = true }, known: null, abandoned);
-        }
-        if (image is null) return new ImageResult.Failed(failure!, header, upload.Source.Length) { Timing = timing };
-        var etag = ResultETag.WithContent(representation.ETag, image.Bytes.Span);
-        using var entry = new CacheEntry(image, etag, upload.Source.Length, known!, results.Build);
-        Store(attempt, entry);
-        return results.FromConversion(work.Request, entry, attempt.Status, upload.Source, timing);
-    }
+        var (image, timing) = await processor.ConvertAsync(attempt.Work, upload, header!, abandoned);
+        if (!image.IsSuccess)
+            return new ImageResult.Failed(image.Error, header, upload.Source.Length) { Timing = timing };
 
-    private async Task<ConversionStageResult> ConvertAsync(
-        Attempt attempt, Upload upload, ImageHeader header, CancellationToken abandoned)
-    {
-        var result = await processor.ConvertAsync(attempt.Work, upload, header, abandoned);
-        var converting = result.Timing.Converted;
-        imgproxy?.RecordConversion(time.GetElapsedTime(attempt.Began) - attempt.Downloading - converting, converting);
-        return result;
-    }
-
-    private void Store(Attempt attempt, CacheEntry entry)
-    {
-        var request = attempt.Work.Request;
+        var etag = ResultETag.WithContent(representation.ETag, image.Value.Bytes.Span);
+        using var entry = new CacheEntry(image.Value, etag, upload.Source.Length, known!, results.Build);
         if (request.UsesCache && !request.IsPartial(entry.Image)) cache.Store(attempt.Lease, entry);
+        return results.FromConversion(request, entry, attempt.Status, upload.Source, timing);
     }
 
-    private static bool NeedsWiderExcerpt(Attempt attempt, Problem? failure, ReadOnlySpan<byte> source) =>
-        failure?.Kind == ProblemKinds.Damaged && !attempt.IsWide && new VideoFile(source).IsExcerpt;
+    private static bool NeedsWiderExcerpt(ImageResult result, SourceDownload source) =>
+        result is ImageResult.Failed failed && failed.Problem.Kind == ProblemKinds.Damaged
+        && source.Result is SourceFetchResult.Fetched fetched && new VideoFile(fetched.Upload.Source.Span).IsExcerpt;
 
     private ImageResult? TryAvoidConversion(Attempt attempt, KnownSource? source)
     {
@@ -215,15 +197,8 @@ internal sealed class ImagePipeline(
 
     private sealed record Cached(CacheEntry Entry, CacheDecision Decision);
 
-    /// <param name="Began">The timestamp at which the request began to wait for its source.</param>
-    private sealed record Attempt(ImageWork Work, CacheLease Lease, Cached? Cached, long Began)
+    private sealed record Attempt(ImageWork Work, CacheLease Lease, Cached? Cached)
     {
-        /// <summary>The time spent fetching the source so far.</summary>
-        public TimeSpan Downloading { get; init; }
-
-        /// <inheritdoc cref="SourceRead.IsWide"/>
-        public bool IsWide { get; init; }
-
         /// <summary>The cache status if the result does not come from the cache.</summary>
         public CacheStatus Status => !Work.Request.UsesCache ? CacheStatus.Bypass
             : Cached is null ? CacheStatus.Miss

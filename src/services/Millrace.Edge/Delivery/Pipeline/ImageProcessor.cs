@@ -13,32 +13,56 @@ using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery.Pipeline;
 
-/// <summary>Probes a fetched source, and converts it through the same stage as an uploaded image.</summary>
+/// <summary>Downloads and checks a source, and converts it through the same stage as an uploaded image.</summary>
 internal sealed class ImageProcessor(
-    AdmissionQueue admission, ConversionStage conversion, IOptions<ConvertOptions> options, TimeProvider time)
+    ImageSources sources, AdmissionQueue admission, ConversionStage conversion, IOptions<ConvertOptions> options,
+    TimeProvider time)
 {
-    /// <summary>Reads the image header, and checks the source and the watermark against the limits.</summary>
-    /// <returns>The header, which is null if the file is not an image, and the error, if any.</returns>
-    public static (ImageHeader? Header, Problem? Problem) Probe(ImageRequest request, SourceFetchResult.Fetched fetched)
+    /// <param name="known">The version for a conditional request, or <see cref="SourceVersion.None"/>.</param>
+    /// <param name="isWide">See <see cref="SourceRead.IsWide"/>.</param>
+    public async Task<SourceDownload> DownloadAsync(
+        ImageWork work, SourceVersion known, bool isWide, CancellationToken abandoned)
+    {
+        var (request, began) = (work.Request, time.GetTimestamp());
+        var download = await SourceDownload.FetchAsync(
+            sources, request.Source, request.Limits,
+            read => read with { Known = known, Stills = request.Still is { } still ? [still] : [], IsWide = isWide },
+            abandoned);
+        work.Times?.AddDownload(time.GetElapsedTime(began));
+        return download;
+    }
+
+    /// <summary>Returns the header of a source, or null if the file is not an image.</summary>
+    public static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>
+        HeaderProbe.Read(source).Value is { } header ? ContentHeuristics.Complete(header, source) : null;
+
+    /// <summary>Checks the source and the watermark against the limits.</summary>
+    public static Problem? Check(ImageRequest request, SourceFetchResult.Fetched fetched, ImageHeader? header)
     {
         var source = fetched.Upload.Source.Span;
-        var header = ReadHeader(source);
-        if (CheckHash(request.Url, header, source) is { } mismatch) return (header, mismatch);
-        if (request.Url.IsRaw) return (header, null);
-        if (header is null && fetched.IsRedirectedToPage) return (null, SourceProblems.RedirectedToPage());
+        if (CheckHash(request.Url, header, source) is { } mismatch) return mismatch;
+        if (request.Url.IsRaw) return null;
+        if (header is null && fetched.IsRedirectedToPage) return SourceProblems.RedirectedToPage();
         var limits = header is null ? request.Limits : request.Url.Limits.Restrict(request.Owner.Limits, header);
         var check = SourceCheck.Check(source, CountFrames(request, header), limits);
-        return check.Failure is { } failure
-            ? (header, Problem.Create(ProblemKinds.FromFailure(failure), check.Reason))
-            : (header, CheckDialect(request.Url, header!) ?? CheckWatermark(request, limits));
+        if (check.Failure is { } failure) return Problem.Create(ProblemKinds.FromFailure(failure), check.Reason);
+        return CheckDialect(request.Url, header!) ?? CheckWatermark(request, limits);
     }
 
     /// <summary>Waits for admission and converts the image. The caller must dispose the image.</summary>
     public async Task<ConversionStageResult> ConvertAsync(
         ImageWork work, Upload upload, ImageHeader header, CancellationToken abandoned)
     {
+        var result = await AdmitAndConvertAsync(work, upload, header, abandoned);
+        work.Times?.AddConversion(result.Timing.Converted);
+        return result;
+    }
+
+    private async Task<ConversionStageResult> AdmitAndConvertAsync(
+        ImageWork work, Upload upload, ImageHeader header, CancellationToken abandoned)
+    {
         var request = work.Request;
-        if (PlanErrors.CheckBudget(request.Owner.Caller, time) is { } exceeded) return new(null, exceeded);
+        if (PlanErrors.CheckBudget(request.Owner.Caller, time) is { } exceeded) return new(exceeded);
         var call = request.WithSource(request.CreateContext(work.Identity), header, upload.Source.Length);
         if (request.Watermarks is [var first, ..])
         {
@@ -46,16 +70,13 @@ internal sealed class ImageProcessor(
             upload.AttachWatermark(images, first.Hash);
         }
 
-        using var turn = await admission.EnterAsync(
-            request.Owner.Caller, LaneSelector.SelectLane(header, call.Workload), options.Value.RequestTimeout,
-            abandoned);
-        if (turn.Permit is not { } permit) return new(null, turn.Problem);
-        using var deadline = new RequestDeadline(options.Value.RequestTimeout, time, abandoned, permit.Shed);
-        return await conversion.RunAsync(call, upload, permit, abandoned, deadline.Token);
+        var lane = LaneSelector.SelectLane(header, call.Workload);
+        var admitted = await admission.EnterAsync(request.Owner.Caller, lane, options.Value.RequestTimeout, abandoned);
+        if (!admitted.IsSuccess) return new(admitted.Error);
+        using var turn = admitted.Value;
+        using var deadline = new RequestDeadline(options.Value.RequestTimeout, time, abandoned, turn.Permit.Shed);
+        return await conversion.RunAsync(call, upload, turn.Permit, abandoned, deadline.Token);
     }
-
-    private static ImageHeader? ReadHeader(ReadOnlySpan<byte> source) =>
-        HeaderProbe.Read(source).Value is { } header ? ContentHeuristics.Complete(header, source) : null;
 
     private static Problem? CheckHash(ImageUrl url, ImageHeader? header, ReadOnlySpan<byte> source)
     {

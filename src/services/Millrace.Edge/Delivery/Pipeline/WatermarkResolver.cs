@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
+using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Requests;
@@ -30,11 +31,11 @@ internal sealed class WatermarkResolver(
         () => LoadConfigured(options.Value), LazyThreadSafetyMode.PublicationOnly);
 
     /// <summary>Returns the request with its watermark images, and with their hashes in its transform.</summary>
-    public async ValueTask<(ImageRequest Request, Problem? Problem)> ResolveAsync(
+    public async ValueTask<Result<ImageRequest, Problem>> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
     {
         var url = request.Url;
-        if (url.IsRaw || !url.Transform.HasImageWatermark()) return (request, null);
+        if (url.IsRaw || !url.Transform.HasImageWatermark()) return request;
         List<CachedWatermark> images = [];
         foreach (var named in url.WatermarkSources ?? (IEnumerable<string?>)[null])
         {
@@ -45,21 +46,21 @@ internal sealed class WatermarkResolver(
                 continue;
             }
             var found = await FindAsync(request.Owner.Caller, source, url.CacheBuster ?? "", cancellationToken);
-            if (!found.IsSuccess) return (request, found.Error);
+            if (!found.IsSuccess) return found.Error;
             images.Add(found.Value);
         }
 
         var transform = url.Transform.WithWatermarkHashes(index => images[index].Hash);
-        return (request with { Url = url with { Transform = transform }, Watermarks = images }, null);
+        return request with { Url = url with { Transform = transform }, Watermarks = images };
     }
 
-    private static (ImageRequest Request, Problem? Problem) WithoutWatermark(ImageRequest request)
+    private static Result<ImageRequest, Problem> WithoutWatermark(ImageRequest request)
     {
         var isIgnored = request.Owner.Rules.IgnoredOptions.Contains("watermark");
-        if (!isIgnored) return (request, ImageUrlProblems.ForMissingWatermark());
+        if (!isIgnored) return ImageUrlProblems.ForMissingWatermark();
         var texts = request.Url.Transform.GetWatermarks().Where(mark => mark.IsText);
         var transform = CanonicalTransform.Normalize(request.Url.Transform.WithWatermarks(texts));
-        return (request with { Url = request.Url with { Transform = transform, DependsOnSettings = true } }, null);
+        return request with { Url = request.Url with { Transform = transform, DependsOnSettings = true } };
     }
 
     private static CachedWatermark? LoadConfigured(WatermarkOptions options)
@@ -81,12 +82,15 @@ internal sealed class WatermarkResolver(
         Caller owner, SourceRequest source, string cacheBuster, CancellationToken cancellationToken)
     {
         if (!sources.IsSourceAllowed(source)) return SourceProblems.NotAllowed();
-        var (original, problem) = await originals.ResolveAsync(owner, source.Source, cancellationToken);
-        if (problem is not null) return NameWatermark(problem);
-        source = source with { Original = original };
+        if (OriginalPath.IsSource(source.Source))
+        {
+            var original = await originals.ResolveAsync(owner, source.Source, cancellationToken);
+            if (!original.IsSuccess) return NameWatermark(original.Error);
+            source = source with { Original = original.Value };
+        }
         var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster)
         {
-            Version = original?.Stored.Version,
+            Version = source.Original?.Stored.Version,
             IsTrusted = source.IsTrusted,
         };
         if (cache.Watermarks.Find(key) is { } cached && time.GetElapsedTime(cached.CheckedAt) < Lifetime)

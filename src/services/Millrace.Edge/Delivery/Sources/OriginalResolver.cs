@@ -21,26 +21,25 @@ internal sealed partial class OriginalResolver(
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>Returns the caller's original or an error. Both are null for any other kind of source.</summary>
-    public async ValueTask<(ResolvedOriginal? Original, Problem? Problem)> ResolveAsync(
+    /// <param name="source">A source for which <see cref="OriginalPath.IsSource"/> is true.</param>
+    public async ValueTask<Result<ResolvedOriginal, Problem>> ResolveAsync(
         Caller caller, string source, CancellationToken cancellationToken)
     {
-        if (!OriginalPath.IsSource(source)) return default;
-        if (libraries is null) return (null, SourceProblems.Rejected("This server has no object store for originals."));
+        if (libraries is null) return SourceProblems.Rejected("This server has no object store for originals.");
         if (OriginalPath.FromSource(source) is not { } path)
-            return (null, SourceProblems.NotFound("A stored original is named as original:///photos/a.jpg."));
+            return SourceProblems.NotFound("A stored original is named as original:///photos/a.jpg.");
         var library = libraries.Select(caller);
         try
         {
             var found = await library.FindRecentAsync(
                 caller.Tenant, path, options.Value.RefreshInterval, cancellationToken);
-            return found is null ? (null, ExplainMissing(caller)) : (new(library, caller.Tenant, found), null);
+            return found is null ? ExplainMissing(caller) : new ResolvedOriginal(library, caller.Tenant, found);
         }
         catch (ObjectStoreException exception)
         {
             LogUnreadable(caller.Tenant, exception.Message);
-            if (OriginalProblems.FromArchive(exception) is { } archived) return (null, archived);
-            return (null, Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay });
+            if (OriginalProblems.FromArchive(exception) is { } archived) return archived;
+            return Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay };
         }
     }
 

@@ -12,10 +12,10 @@ internal sealed class OpenCallerSource(IOptions<OpenOptions> options, BrowserOri
 {
     public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context)
     {
-        var tenant = TenantHeader.Default;
-        var problem = options.Value.HonoursTenantHeader ? TenantHeader.Read(context.Request, out tenant) : null;
-        if (BrowserOriginCheck.UsesState(context)) problem ??= origins.Check(context.Request);
-        return problem is null ? new(new Caller(tenant, null, KeyScopes.All, null, null)) : new(problem);
+        var tenant = options.Value.HonoursTenantHeader ? TenantHeader.Read(context.Request) : TenantHeader.Default;
+        if (!tenant.IsSuccess) return new(tenant.Error);
+        if (BrowserOriginCheck.UsesState(context) && origins.Check(context.Request) is { } foreign) return new(foreign);
+        return new(new Caller(tenant.Value, null, KeyScopes.All, null, null));
     }
 }
 

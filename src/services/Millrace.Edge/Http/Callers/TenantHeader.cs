@@ -15,13 +15,11 @@ internal static partial class TenantHeader
     /// <summary>The service's own tenant name, which clients cannot use.</summary>
     public const string Reserved = "millrace";
 
-    /// <summary>Reads the tenant from a request. Returns an error if the header is invalid.</summary>
-    public static Problem? Read(HttpRequest request, out string tenant)
+    public static Result<string, Problem> Read(HttpRequest request)
     {
-        tenant = Default;
-        if (!request.Headers.TryGetValue(Name, out var values)) return null;
-        tenant = values.ToString();
-        if (TenantPattern().IsMatch(tenant) && tenant != Reserved) return null;
+        if (!request.Headers.TryGetValue(Name, out var values)) return Default;
+        var tenant = values.ToString();
+        if (TenantPattern().IsMatch(tenant) && tenant != Reserved) return tenant;
         var found = $"The {Name} header must contain 1 to 64 characters from a-z, 0-9 and '-'. It must not start "
             + $"with '-' or be '{Reserved}'.";
         return Problem.Create(ProblemKinds.BadRequest, found) with { ClosesConnection = true };
