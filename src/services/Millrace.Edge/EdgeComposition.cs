@@ -53,6 +53,15 @@ public static class EdgeComposition
     /// </summary>
     public static IServiceCollection AddEdge(this IServiceCollection services)
     {
+        AddConversions(services);
+        AddDescription(services);
+        services.PostConfigure<OpenApiOptions>("v1", document => document
+            .AddDocumentTransformer<RegionDescription>().AddDocumentTransformer<DownloadDescription>());
+        return services;
+    }
+
+    private static IServiceCollection AddConversions(IServiceCollection services)
+    {
         services.TryAddSingleton(TimeProvider.System);
         services.TryAddSingleton(new ImageLimits());
         services.AddSettings<AdmissionOptions>();
@@ -78,9 +87,6 @@ public static class EdgeComposition
         services.AddSingleton<ConvertEndpoint>();
         services.AddImageUrls();
         AddServing(services);
-        AddDescription(services);
-        services.PostConfigure<OpenApiOptions>("v1", document => document
-            .AddDocumentTransformer<RegionDescription>().AddDocumentTransformer<DownloadDescription>());
         return services;
     }
 
@@ -91,7 +97,7 @@ public static class EdgeComposition
     /// <param name="countKernels">Returns the number of images that can be converted at a time.</param>
     public static IServiceCollection AddEdgeWithoutApi(
         this IServiceCollection services, Func<IServiceProvider, int> countKernels) =>
-        services.AddEdge().AddSingleton<WithoutApi>().AddSingleton(
+        AddConversions(services).AddSingleton<WithoutApi>().AddSingleton(
             provider => ActivatorUtilities.CreateInstance<ImgproxyMetrics>(provider, countKernels(provider)));
 
     /// <summary>Adds the middleware for image URLs, and the health checks.</summary>
