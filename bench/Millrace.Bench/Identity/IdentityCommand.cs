@@ -37,7 +37,7 @@ internal static class IdentityCommand
             var file = new IdentitySnapshotFile(folder.FullName);
             await file.WriteAsync(written, TimeProvider.System.GetUtcNow(), cancellationToken);
             var (memory, start) = (GC.GetTotalMemory(forceFullCollection: true), ProcessCpu.Seconds);
-            var table = file.Read().Table!;
+            var table = (await file.ReadAsync(cancellationToken)).Table!;
             var loadSeconds = ProcessCpu.Seconds - start;
             var tableBytes = GC.GetTotalMemory(forceFullCollection: true) - memory;
             GC.KeepAlive(written);

@@ -17,8 +17,8 @@ public sealed class IdentitySnapshotFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Read_WhenFileIsMissing_ReturnsEmptyResult() =>
-        Assert.Equal(new SnapshotFileResult(null, default, ""), _file.Read());
+    public async Task Read_WhenFileIsMissing_ReturnsEmptyResult() =>
+        Assert.Equal(new SnapshotFileResult(null, default, ""), await _file.ReadAsync(Cancel));
 
     [Theory]
     [InlineData(0)]
@@ -29,7 +29,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         var table = CreateTable(keys);
 
         await _file.WriteAsync(table, LastContact, Cancel);
-        var reading = _file.Read();
+        var reading = await _file.ReadAsync(Cancel);
 
         Assert.Equal("", reading.Reason);
         Assert.Equal(table.Digest, reading.Table!.Digest);
@@ -43,7 +43,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
 
         await _file.WriteLastContactAsync(LastContact.AddMinutes(5), Cancel);
 
-        Assert.Equal(LastContact.AddMinutes(5), _file.Read().HeardAt);
+        Assert.Equal(LastContact.AddMinutes(5), (await _file.ReadAsync(Cancel)).HeardAt);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         for (var length = new FileInfo(_folder["identity.copy"]).Length - 1; length >= 0; length--)
         {
             Change(file => RandomAccess.SetLength(file, length));
-            var reading = _file.Read();
+            var reading = await _file.ReadAsync(Cancel);
             Assert.Null(reading.Table);
             Assert.NotEmpty(reading.Reason);
         }
@@ -71,10 +71,10 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         {
             var flipped = (byte)(whole[at] ^ (1 << (at % 8)));
             Change(file => RandomAccess.Write(file, [flipped], at));
-            Assert.Null(_file.Read().Table);
+            Assert.Null((await _file.ReadAsync(Cancel)).Table);
             Change(file => RandomAccess.Write(file, [whole[at]], at));
         }
-        Assert.NotNull(_file.Read().Table);
+        Assert.NotNull((await _file.ReadAsync(Cancel)).Table);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
         await _file.WriteAsync(CreateTable(5), LastContact, Cancel);
         await _file.WriteAsync(CreateTable(6), LastContact, Cancel);
 
-        Assert.Equal(8, _file.Read().Table!.Count);
+        Assert.Equal(8, (await _file.ReadAsync(Cancel)).Table!.Count);
         Assert.Equal(2, Directory.GetFiles(_folder.Path).Length);
         if (!OperatingSystem.IsWindows())
         {
@@ -101,7 +101,7 @@ public sealed class IdentitySnapshotFileTests : IDisposable
 
         await _file.WriteAsync(table, LastContact, Cancel);
 
-        var tenant = _file.Read().Table!.GetEntries().OfType<TenantEntry>().Single();
+        var tenant = (await _file.ReadAsync(Cancel)).Table!.GetEntries().OfType<TenantEntry>().Single();
         Assert.Equal("00ff", tenant.Extras!.SigningPairs.Single().Key);
         Assert.Equal("img.example.org", tenant.Extras.Hosts.Single());
     }

@@ -7,7 +7,9 @@ namespace Millrace.Identity.Feed;
 /// <summary>Reads lines of at most <see cref="IdentitySerializer.BytesMax"/> bytes from a stream.</summary>
 internal sealed class LineReader(Stream stream)
 {
-    private readonly PipeReader _pipe = PipeReader.Create(stream, new(leaveOpen: true));
+    private const int BufferBytes = 1 << 16;
+
+    private readonly PipeReader _pipe = PipeReader.Create(stream, new(bufferSize: BufferBytes, leaveOpen: true));
 
     /// <summary>
     /// Reads the next line, or returns null at the end of the stream. The last line does not need a terminator.

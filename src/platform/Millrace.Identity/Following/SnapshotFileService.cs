@@ -21,10 +21,10 @@ internal sealed partial class SnapshotFileService(
 
     private (IdentityTable? Table, IdentityDigest? Digest, long Reaches, RegionView? Regions) _saved;
 
-    public override Task StartAsync(CancellationToken cancellationToken)
+    public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_snapshotFile is not null) Load(_snapshotFile);
-        return base.StartAsync(cancellationToken);
+        if (_snapshotFile is not null) await LoadAsync(_snapshotFile, cancellationToken);
+        await base.StartAsync(cancellationToken);
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
@@ -47,10 +47,10 @@ internal sealed partial class SnapshotFileService(
         }
     }
 
-    private void Load(IdentitySnapshotFile copy)
+    private async Task LoadAsync(IdentitySnapshotFile copy, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var reading = copy.Read();
+        var reading = await copy.ReadAsync(cancellationToken);
         if (reading.Table is not { } table)
         {
             if (reading.Reason.Length == 0) return;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Millrace.Core.Identity;
+using Millrace.Identity.Feed;
 using Millrace.Primitives.Files;
 
 namespace Millrace.Identity.Snapshots;
@@ -17,7 +18,6 @@ internal sealed class IdentitySnapshotFile(string folder)
     private const string SnapshotFileName = "identity.copy";
     private const string LastContactFileName = "identity.heard";
     private const string ChecksumPrefix = "sha256 ";
-    private const int BufferBytes = 1 << 16;
 
     private string SnapshotPath => Path.Combine(folder, SnapshotFileName);
 
@@ -54,8 +54,8 @@ internal sealed class IdentitySnapshotFile(string folder)
             }
             page = page with { Regions = view.Regions, ReaderRegion = view.ReaderRegion };
             await WriteLineAsync(stream, sum, page with { History = history, IsLast = true });
-            var end = ChecksumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()) + "\n";
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(end), cancellationToken);
+            byte[] end = [.. GetChecksumLine(sum), (byte)'\n'];
+            await stream.WriteAsync(end, cancellationToken);
         }, cancellationToken);
         await WriteLastContactAsync(heardAt, cancellationToken);
     }
@@ -73,28 +73,36 @@ internal sealed class IdentitySnapshotFile(string folder)
     }
 
     /// <summary>Reads the snapshot file. Invalid content is reported in the result, not as an exception.</summary>
-    public SnapshotFileResult Read()
+    public async Task<SnapshotFileResult> ReadAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return File.Exists(SnapshotPath) ? ReadFile() : new(null, default, "");
+            return File.Exists(SnapshotPath) ? await ReadFileAsync(cancellationToken) : new(null, default, "");
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (
+            exception is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             return new(null, default, exception.Message);
         }
     }
 
-    private SnapshotFileResult ReadFile()
+    private async Task<SnapshotFileResult> ReadFileAsync(CancellationToken cancellationToken)
     {
         using var sum = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var stream = new FileStream(SnapshotPath, FileMode.Open, FileAccess.Read, FileShare.Read, BufferBytes);
+        await using var stream = File.OpenRead(SnapshotPath);
         var table = new IdentityTable();
         var (heardAt, isWhole) = (default(DateTimeOffset), false);
-        var lines = new SnapshotLineReader(stream);
-        while (lines.TryReadLine(out var line))
+        var lines = new LineReader(stream);
+        var unreadBytes = stream.Length;
+        while (await lines.ReadAsync(cancellationToken) is { } line)
         {
-            if (isWhole) return VerifyChecksum(table, heardAt, line, sum, lines);
+            unreadBytes -= line.Length + 1;
+            if (isWhole)
+            {
+                return unreadBytes == 0 && line.AsSpan().SequenceEqual(GetChecksumLine(sum))
+                    ? new(table, Max(heardAt, ReadLastContact()), "")
+                    : new(null, default, "The checksum does not match.");
+            }
             var page = IdentitySerializer.ReadPage(line);
             if (!page.IsSuccess) return new(null, default, "The file contains an invalid line. " + page.Error);
             sum.AppendData(line);
@@ -105,15 +113,8 @@ internal sealed class IdentitySnapshotFile(string folder)
         return new(null, default, "The file is truncated.");
     }
 
-    private SnapshotFileResult VerifyChecksum(
-        IdentityTable table, DateTimeOffset heardAt, ReadOnlySpan<byte> end, IncrementalHash sum,
-        SnapshotLineReader lines)
-    {
-        var expected = Encoding.ASCII.GetBytes(ChecksumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()));
-        return end.SequenceEqual(expected) && !lines.TryReadLine(out _)
-            ? new(table, Max(heardAt, ReadLastContact()), "")
-            : new(null, default, "The checksum does not match.");
-    }
+    private static byte[] GetChecksumLine(IncrementalHash sum) =>
+        Encoding.ASCII.GetBytes(ChecksumPrefix + System.Convert.ToHexStringLower(sum.GetHashAndReset()));
 
     private DateTimeOffset ReadLastContact()
     {
