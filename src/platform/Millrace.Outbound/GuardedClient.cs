@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Http;
@@ -26,7 +27,9 @@ public sealed partial class GuardedClient : IDisposable
     // Addresses are checked when a connection opens, so other calls must not reuse a connection to a private address.
     private readonly HttpMessageInvoker _privateHttp;
 
-    private readonly ConnectionSlots _slots;
+    // The HTTP handler's own limit cannot be used, because all tenants would share it.
+    private readonly PartitionedRateLimiter<(string Partition, string Server)> _slots;
+
     private readonly IssuerCache _issuers;
     private readonly TimeProvider _time;
 
@@ -35,7 +38,9 @@ public sealed partial class GuardedClient : IDisposable
         IOptions<OutboundOptions> options, ResolveHost resolve, TimeProvider time, ILogger<GuardedClient> logger)
     {
         _time = time;
-        _slots = new ConnectionSlots(options.Value.ConnectionsPerHostMax);
+        _slots = PartitionedRateLimiter.Create<(string, string), (string, string)>(
+            key => RateLimitPartition.GetConcurrencyLimiter(
+                key, _ => new() { PermitLimit = options.Value.ConnectionsPerHostMax, QueueLimit = int.MaxValue }));
         Rules = options.Value.ToRules();
         _issuers = new IssuerCache(time);
         _http = new(HttpHandlers.CreateExternal(handler => Configure(handler, options.Value, Rules, resolve)));
@@ -79,6 +84,7 @@ public sealed partial class GuardedClient : IDisposable
     {
         _http.Dispose();
         _privateHttp.Dispose();
+        _slots.Dispose();
     }
 
     private OutboundRules GetRules(OutboundCall call, string text)
@@ -161,7 +167,9 @@ public sealed partial class GuardedClient : IDisposable
     private async Task<OutboundResponse> SendOnceAsync(
         OutboundCall call, HttpRequestMessage request, Uri url, CancellationToken cancellationToken)
     {
-        var slot = await _slots.EnterAsync(call.Partition, url, cancellationToken);
+        // The queue accepts every request, and the call's timeout limits the wait.
+        var server = url.GetLeftPart(UriPartial.Authority);
+        var slot = await _slots.AcquireAsync((call.Partition, server), 1, cancellationToken);
         HttpResponseMessage? response = null;
         try
         {
