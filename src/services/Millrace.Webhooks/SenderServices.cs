@@ -33,7 +33,6 @@ public static class SenderServices
         services.AddSingleton(new Jitter(new Random(seed)));
         services.AddSingleton<EndpointDirectory>();
         services.AddSingleton<CircuitBreakers>();
-        services.AddSingleton<TenantSendSlots>();
         services.TryAddSingleton<ResponseCounters>();
         services.AddSingleton<SenderMetrics>();
         services.AddSingleton<SenderHealth>();

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
@@ -17,15 +18,21 @@ namespace Millrace.Webhooks.Sending;
 /// </summary>
 internal sealed partial class DeliveryHandler(
     JobRepository jobs, WebhookObjects objects, EndpointDirectory book, CircuitBreakers circuits,
-    TenantSendSlots places, WebhookPoster post,
-    SenderMetrics metrics, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
-    ILogger<DeliveryHandler> logger, StoreConfirmation? store = null)
+    WebhookPoster post, SenderMetrics metrics, Jitter jitter, IOptions<SenderOptions> options, TimeProvider time,
+    ILogger<DeliveryHandler> logger, StoreConfirmation? store = null) : IDisposable
 {
     // Tolerated clock skew between senders. A message that arrives early by up to this time is not rescheduled.
     private static readonly TimeSpan EarlyMax = TimeSpan.FromSeconds(2);
 
     private readonly SenderOptions _options = options.Value;
     private readonly ConcurrentDictionary<(string, Guid), bool> _inFlight = new();
+
+    private readonly PartitionedRateLimiter<string> _tenantSlots = PartitionedRateLimiter.Create<string, string>(
+        tenant => RateLimitPartition.GetConcurrencyLimiter(
+            tenant,
+            _ => new() { PermitLimit = options.Value.TenantConcurrency, QueueLimit = options.Value.TenantWaitingMax }));
+
+    public void Dispose() => _tenantSlots.Dispose();
 
     /// <summary>Processes a ticket from the webhook lane.</summary>
     /// <param name="cancellationToken">
@@ -147,8 +154,8 @@ internal sealed partial class DeliveryHandler(
 
     private async Task SendAsync(PendingDelivery pending, WebhookEndpoint endpoint, CancellationToken cancellationToken)
     {
-        using var place = await places.EnterAsync(endpoint.Tenant, cancellationToken);
-        if (place is null)
+        using var slot = await _tenantSlots.AcquireAsync(endpoint.Tenant, 1, cancellationToken);
+        if (!slot.IsAcquired)
         {
             await DeferAsync(pending, "tenant", jitter.Around(_options.PutOff), cancellationToken);
             return;
