@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Membership;
 using Millrace.Core.Poison;
 using Millrace.Queue.Rabbit.Links;
 using Millrace.Queue.Rabbit.Poison;
@@ -42,8 +41,6 @@ public sealed class RabbitPoisonLedger : IPoisonLedger, IAsyncDisposable
     }
 
     public string? LagReason => _tail.LagReason;
-
-    internal IRegionNotices Notices => _tail.Notices;
 
     public async Task<PoisonVerdict> AddAsync(PoisonEvent poisonEvent, CancellationToken cancellationToken)
     {

@@ -49,18 +49,19 @@ public static class RabbitServices
         services.AddSingleton<RabbitPoisonLedger>();
         services.AddSingleton<ITicketQueue>(provider => provider.GetRequiredService<RabbitTicketQueue>());
         services.AddSingleton<IPoisonLedger>(provider => provider.GetRequiredService<RabbitPoisonLedger>());
-        services.AddSingleton(provider => provider.GetRequiredService<RabbitPoisonLedger>().Notices);
         services.AddHostedService<RabbitHostedService>();
         return services;
     }
 
     /// <summary>
-    /// Registers <see cref="RegionMembership"/>, which the queue then enforces. Requires <see cref="AddRabbitQueue"/>
-    /// and a <see cref="Core.Objects.StoreIdentity"/>.
+    /// Registers <see cref="RegionMembership"/>, which the queue then enforces, and <see cref="IRegionNotices"/>.
+    /// Requires <see cref="AddRabbitQueue"/> and a <see cref="Core.Objects.StoreIdentity"/>.
     /// </summary>
     /// <param name="self">This process, without its number of cells and the ID of its store.</param>
     public static IServiceCollection AddRegionMembership(this IServiceCollection services, Member self) => services
         .AddSingleton(provider => ActivatorUtilities.CreateInstance<RegionMembership>(provider, self))
+        .AddSingleton<MemberNotices>()
+        .AddSingleton<IRegionNotices>(provider => provider.GetRequiredService<MemberNotices>())
         .AddHostedService<MemberExchange>();
 
     // Injecting the queue and the ledger creates them at startup, so that polling and reading begin before the first

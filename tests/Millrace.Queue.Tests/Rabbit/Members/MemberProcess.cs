@@ -3,6 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit;
@@ -17,6 +18,8 @@ internal sealed class MemberProcess(IHost host) : IAsyncDisposable
     public ITicketQueue Queue => host.Services.GetRequiredService<ITicketQueue>();
 
     public RegionMembership Membership => host.Services.GetRequiredService<RegionMembership>();
+
+    public IRegionNotices Notices => host.Services.GetRequiredService<IRegionNotices>();
 
     public static async Task<MemberProcess> StartAsync(
         RabbitStore rabbit, string role, IObjectStore store, int cells = 1)

@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using Millrace.Contracts.Tickets;
 using Millrace.Core.Jobs;
+using Millrace.Core.Membership;
 using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Queue.Rabbit.Members;
@@ -109,6 +111,23 @@ public sealed class RabbitMembershipTests(SharedRabbit shared)
         await using var raised = await MemberProcess.StartAsync(rabbit, Member.Sender, _bucket, cells: 2);
         await using var webhooks = new Consumer(raised.Queue, 2, [Lane.Webhook]);
         Assert.Equal(1, (await webhooks.NextAsync()).Ticket.Number());
+    }
+
+    [Fact]
+    public async Task Notice_ReachesTheSenderAndTheOtherProcesses()
+    {
+        await using var rabbit = new RabbitStore(await shared.ClusterAsync());
+        await using var edge = await MemberProcess.StartAsync(rabbit, Member.Edge, _bucket);
+        await using var worker = await MemberProcess.StartAsync(rabbit, Member.Worker, _bucket);
+        var announcement = new EdgeAnnouncement(Guid.Empty, "http://edge", IsVerified: false, WantsReport: true);
+        ConcurrentQueue<RegionNotice> received = [];
+        worker.Notices.Received += (_, notice) => received.Enqueue(notice);
+
+        await worker.Notices.SendAsync(new AddressRequest("worker"), Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
+        await edge.Notices.SendAsync(announcement, Cancel).WaitAsync(Wait.DefaultTimeout, Cancel);
+
+        await Wait.UntilAsync(() => received.Contains(announcement));
+        Assert.Equal([new AddressRequest("worker"), announcement], received.Distinct());
     }
 
     private static async Task PassAsync(MemberProcess producer, Consumer consumer, Ticket ticket)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Membership;
 using Millrace.Core.Retries;
 using Millrace.Queue.Rabbit.Links;
 using RabbitMQ.Client;
@@ -9,12 +10,12 @@ using RabbitMQ.Client.Events;
 namespace Millrace.Queue.Rabbit.Members;
 
 /// <summary>
-/// Sends this process's announcements to a fanout exchange, and receives those of all processes. The broker stores
-/// nothing about a process that has stopped.
+/// Sends this process's announcements and notices to a fanout exchange, and receives those of all processes. The
+/// broker stores nothing about a process that has stopped.
 /// </summary>
 internal sealed partial class MemberExchange(
-    RabbitBroker broker, RegionMembership membership, IOptions<RabbitQueueOptions> options, TimeProvider time,
-    ILogger<MemberExchange> logger) : BackgroundService
+    RabbitBroker broker, RegionMembership membership, MemberNotices notices, IOptions<RabbitQueueOptions> options,
+    TimeProvider time, ILogger<MemberExchange> logger) : BackgroundService
 {
     private const int BacklogMax = 1_000;
     private const int SilentIntervalsMax = 4;
@@ -84,6 +85,7 @@ internal sealed partial class MemberExchange(
             Volatile.Write(ref _heardAt, time.GetTimestamp());
             _failure = null;
             if (Member.Parse(delivery.Body.Span) is { } member) membership.Receive(member);
+            else if (RegionNotice.Parse(delivery.Body.Span) is { } notice) notices.Receive(notice);
             return Task.CompletedTask;
         };
         await channel.BasicConsumeAsync(queue, autoAck: true, consumer, cancellationToken);
@@ -95,18 +97,20 @@ internal sealed partial class MemberExchange(
         Volatile.Write(ref _heardAt, time.GetTimestamp());
         while (time.GetElapsedTime(Volatile.Read(ref _heardAt)) < membership.Interval * SilentIntervalsMax)
         {
-            if (isBlocked())
-            {
-                Volatile.Write(ref _heardAt, time.GetTimestamp());
-            }
-            else if (membership.TakeAnnouncement() is { } self)
-            {
-                await channel.BasicPublishAsync(_exchange, "", self.Serialize(), cancellationToken)
-                    .AsTask().WaitAsync(options.Value.CallTimeout, time, cancellationToken);
-            }
+            if (isBlocked()) Volatile.Write(ref _heardAt, time.GetTimestamp());
+            else await PublishDueAsync(channel, cancellationToken);
             await Task.Delay(PollInterval, time, cancellationToken);
         }
         throw new IOException("the node delivers no announcements");
+    }
+
+    private async Task PublishDueAsync(IChannel channel, CancellationToken cancellationToken)
+    {
+        if (membership.TakeAnnouncement() is { } self) await PublishAsync(self.Serialize());
+        foreach (var notice in notices.TakeDue()) await PublishAsync(notice.Serialize());
+
+        Task PublishAsync(byte[] body) => channel.BasicPublishAsync(_exchange, "", body, cancellationToken)
+            .AsTask().WaitAsync(options.Value.CallTimeout, time, cancellationToken);
     }
 
     [LoggerMessage(4143, LogLevel.Warning,

@@ -11,7 +11,7 @@ namespace Millrace.Queue.Rabbit.Poison;
 internal sealed partial class PoisonChannel(
     IConnection connection, IChannel channel, string stream, TimeSpan timeout, TimeProvider time, ILogger logger)
 {
-    public const string MarkPrefix = "mark/";
+    private const string MarkPrefix = "mark/";
 
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(15);
@@ -19,10 +19,6 @@ internal sealed partial class PoisonChannel(
     private readonly TaskCompletionSource<string> _lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Marker? _marker;
     private long _entriesRead;
-    private bool _isCaughtUp;
-
-    /// <summary>Receives the notices that follow this channel's first marker. Earlier ones are out of date.</summary>
-    public StreamNotices? Notices { get; set; }
 
     /// <summary>Opens the channel. It is closed together with its connection.</summary>
     public static async Task<PoisonChannel> OpenAsync(
@@ -57,10 +53,6 @@ internal sealed partial class PoisonChannel(
         [.. events.Select(
             one => new Entry($"{one.Event.EventId:N}", PoisonEventSerializer.Write(one.Event), one.Stored.Task))],
         cancellationToken);
-
-    /// <summary>Publishes notices and waits until they have been read back.</summary>
-    public Task SendAsync(IReadOnlyList<PendingNotice> notices, CancellationToken cancellationToken) =>
-        WriteAsync([.. notices.Select(one => new Entry(one.Id, one.Body, one.ReadBack.Task))], cancellationToken);
 
     /// <summary>
     /// Waits for a task while checking that the consumer still works. When the stream's leader changes, RabbitMQ can
@@ -153,20 +145,12 @@ internal sealed partial class PoisonChannel(
         Interlocked.Increment(ref _entriesRead);
         if (id?.StartsWith(MarkPrefix, StringComparison.Ordinal) == true)
         {
-            ReadMarker(id, body);
+            if (_marker is { } marker && id == marker.Id) marker.Read.TrySetResult();
             return;
         }
         var reading = PoisonEventSerializer.Read(body);
         if (reading.IsSuccess) apply(reading.Value);
         else LogUnread(offset, reading.Error);
-    }
-
-    private void ReadMarker(string id, ReadOnlySpan<byte> body)
-    {
-        if (_isCaughtUp) Notices?.Read(id, body);
-        if (_marker is not { } marker || id != marker.Id) return;
-        _isCaughtUp = true;
-        marker.Read.TrySetResult();
     }
 
     [LoggerMessage(4121, LogLevel.Warning,

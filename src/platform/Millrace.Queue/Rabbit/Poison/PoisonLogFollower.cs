@@ -30,8 +30,6 @@ internal sealed partial class PoisonLogFollower(
     /// </summary>
     public string? LagReason => _behind;
 
-    public StreamNotices Notices { get; } = new(time);
-
     /// <summary>Completes when the stream has been read to its end for the first time.</summary>
     public Task WaitForInitialSyncAsync() => _settled.Task;
 
@@ -77,7 +75,6 @@ internal sealed partial class PoisonLogFollower(
         {
             var log = await PoisonChannel.OpenAsync(
                 connection, broker.Topology.PoisonStream, options.CallTimeout, time, logger, ended.Token);
-            log.Notices = Notices;
             await log.CatchUpAsync(replica.BeginReading(), ended.Token);
             broker.SetLedgerAlarm(alarm);
             RecordCaughtUp();
@@ -85,10 +82,7 @@ internal sealed partial class PoisonLogFollower(
             {
                 var (events, more) = replica.GetPending();
                 await log.StoreAsync([.. events.Take(BatchMax)], ended.Token);
-                var (notices, moreNotices) = Notices.GetPending();
-                await log.SendAsync(notices, ended.Token);
-                if (events.Count <= BatchMax)
-                    await log.WaitWhileReadingAsync(Task.WhenAny(more, moreNotices), ended.Token);
+                if (events.Count <= BatchMax) await log.WaitWhileReadingAsync(more, ended.Token);
             }
         }
         catch (OperationInterruptedException exception) when (QueueDeclaration.IsMissing(exception))
