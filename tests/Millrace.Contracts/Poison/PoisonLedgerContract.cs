@@ -262,7 +262,8 @@ public abstract class PoisonLedgerContract : IAsyncLifetime
         var number = Interlocked.Increment(ref _strikes);
         var at = TimeProvider.System.GetUtcNow().AddSeconds(number - 60);
         return new(
-            new Guid(number, 0, 0, new byte[8]), fingerprint, tenant, CrashCause.Signal, "witness", at, Work: Work);
+            new Guid(number, 0, 0, new byte[8]), fingerprint, tenant, CrashCause.Signal, "witness", at, null, Work,
+            new(Round: number, IsIsolated: true));
     }
 
     private static string Hash(int number) => number.ToString("x64", null);

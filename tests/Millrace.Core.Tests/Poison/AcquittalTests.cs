@@ -8,6 +8,7 @@ namespace Millrace.Core.Tests.Poison;
 public sealed class AcquittalTests
 {
     private static readonly PoisonRules Rules = new();
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Day = TimeSpan.FromHours(24);
 
@@ -76,16 +77,16 @@ public sealed class AcquittalTests
     [InlineData(0, 2)]
     [InlineData(2, 4)]
     [InlineData(5, 7)]
-    public void PoisonImage_ThatCrashesEverySecondWorker_IsEventuallyQuarantined(int acquittalsMax, int losses)
+    public void PoisonImage_ThatCrashesEverySecondWorker_IsEventuallyHeld(int acquittalsMax, int losses)
     {
         var state = new PoisonState(Rules with { AcquittalsMax = acquittalsMax });
         var lost = 0;
 
-        for (var turn = 0; turn < 50 && GetVerdict(state, 1, Minute * turn) != PoisonVerdict.Quarantined; turn++)
+        for (var turn = 0; turn < 50 && GetVerdict(state, 1, Second * turn) != PoisonVerdict.Held; turn++)
         {
             state = turn % 2 == 0
-                ? state.Apply(Loss(lost++, image: 1, request: 1, Minute * turn))
-                : Succeed(state, image: 1, request: 1, Minute * turn);
+                ? state.Apply(Loss(lost++, image: 1, request: 1, Second * turn))
+                : Succeed(state, image: 1, request: 1, Second * turn);
         }
 
         Assert.Equal(losses, lost);

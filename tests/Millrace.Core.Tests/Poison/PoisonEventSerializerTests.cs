@@ -73,17 +73,16 @@ public sealed class PoisonEventSerializerTests
         Assert.Equal((CrashCause.Worker, null), (strike.Cause, strike.Request));
     }
 
-    // Builds without acquittal support write strikes without a request, and skip acquittals as an unknown event kind
-    // (see the "kind" case of Read_WithInvalidField_ReportsField).
     [Fact]
-    public void Write_WithLossAndAcquittal_IsCompatibleWithOlderBuilds()
+    public void Write_WithLossAndAcquittal_GivesTheStoredFormat()
     {
         var (hash, build) = (2.ToString("x64", null), PoisonGen.Image(2).Text[65..]);
         var request = PoisonGen.Request(2, 1)!.Value.Text;
 
         AssertWritten(
             $"{{'v':1,'kind':'strike','id':'00000001-0000-0000-0000-000000000000','fingerprint':'{hash}/{build}',"
-            + $"'atMs':1795478640000,'by':'worker-1','tenant':'tenant-1','cause':4,'request':'{request}'}}",
+            + $"'atMs':1795478640000,'by':'worker-1','tenant':'tenant-1','cause':4,'request':'{request}',"
+            + "'work':'jpeg/webp','round':2,'isolated':true}",
             PoisonGen.Loss(1, 2, 1, TimeSpan.FromMinutes(4)));
         AssertWritten(
             $"{{'v':1,'kind':'acquittal','id':'000000c8-0000-0000-0000-000000000000','fingerprint':'{hash}/{build}',"
@@ -94,28 +93,40 @@ public sealed class PoisonEventSerializerTests
             "request", Encoding.UTF8.GetString(PoisonEventSerializer.Write(Strike)), StringComparison.Ordinal);
     }
 
-    // The work kind only adds a field, which older builds ignore (see Read_WithUnknownField_IgnoresField).
     [Fact]
-    public void Write_WithWorkKind_IsCompatibleWithOlderBuilds()
+    public void KilledKernel_IsWrittenAsItsCause_AndIsAlsoReadFromTheStoredFlag()
     {
-        var (hash, build) = (2.ToString("x64", null), PoisonGen.Image(2).Text[65..]);
-        var before = "{'v':1,'kind':'strike','id':'00000001-0000-0000-0000-000000000000',"
-            + $"'fingerprint':'{hash}/{build}',"
-            + "'atMs':1795478640000,'by':'worker-1','tenant':'tenant-3','cause':0";
+        var killed = new PoisonEvent.Struck(((PoisonEvent.Struck)Strike).Strike with { Cause = CrashCause.Killed });
 
-        AssertWritten(before + "}", Strike);
-        AssertWritten(before + ",'work':'jpeg/avif'}", PoisonGen.WithWorkKind(Strike, PoisonGen.Avifs));
-        AssertWritten(before + ",'work':''}", PoisonGen.WithWorkKind(Strike, WorkKind.None));
+        var written = JsonNode.Parse(PoisonEventSerializer.Write(killed))!;
+        var flagged = ModifyJson(form => (form["cause"], form["killed"]) = (4, true));
+
+        Assert.Equal((6, null), ((int)written["cause"]!, written["killed"]));
+        Assert.Equal(killed, PoisonEventSerializer.Read(flagged).Value);
+    }
+
+    [Fact]
+    public void Read_OfTwoCrashesWithoutRounds_QuarantinesTheImage()
+    {
+        var state = new PoisonState(new());
+        foreach (var id in (int[])[1, 2])
+        {
+            var stored = ModifyJson(
+                PoisonGen.Strike(id, 2, 3, TimeSpan.Zero), form => (form["round"], form["isolated"]) = (0, false));
+            state = state.Apply(PoisonEventSerializer.Read(stored).Value!);
+        }
+
+        Assert.Equal(PoisonVerdict.Quarantined, state.GetHistory(PoisonGen.Image(2), PoisonGen.Start).Verdict);
     }
 
     [Theory]
     [InlineData(null)]
     [InlineData("a kind that is far too long to be one of ours")]
-    public void Read_WithMissingOrInvalidWorkKind_OmitsWorkKind(string? work)
+    public void Read_WithMissingOrInvalidWorkKind_ChargesNoWork(string? work)
     {
         var read = PoisonEventSerializer.Read(ModifyJson(form => form["work"] = work)).Value;
 
-        Assert.Equal(Strike, read);
+        Assert.Equal(PoisonGen.WithWorkKind(Strike, WorkKind.None), read);
     }
 
     [Fact]

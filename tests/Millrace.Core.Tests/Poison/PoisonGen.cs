@@ -19,11 +19,11 @@ internal static class PoisonGen
     public static Gen<DateTimeOffset> Times { get; } = Gen.Frequency(
         (3, Gen.Int[0, 3_600_000]), (1, Gen.Int[0, 3 * 86_400_000])).Select(ms => Start.AddMilliseconds(ms));
 
-    private static readonly WorkKind?[] WorkKinds = [null, WorkKind.None, Thumbnails, Avifs];
+    private static readonly WorkKind[] WorkKinds = [WorkKind.None, Thumbnails, Avifs];
 
     private static Gen<PoisonEvent> Strikes { get; } =
         Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Enum<CrashCause>(), Gen.Int[0, 2], Times, Struck)
-            .Select(Gen.Int[0, 3], (strike, work) => WithWorkKind(strike, WorkKinds[work]));
+            .Select(Gen.Int[0, 2], (strike, work) => WithWorkKind(strike, WorkKinds[work]));
 
     private static Gen<PoisonEvent> Losses { get; } =
         Gen.Select(Gen.Int[0, 40], Gen.Int[0, 4], Gen.Int[0, 2], Gen.Int[1, 2], Times, CreateLoss);
@@ -58,7 +58,7 @@ internal static class PoisonGen
         Struck(id, image, tenant, CrashCause.Signal, 0, Start + after);
 
     /// <summary>Returns a copy of the strike with the given work kind.</summary>
-    public static PoisonEvent WithWorkKind(PoisonEvent strike, WorkKind? work) =>
+    public static PoisonEvent WithWorkKind(PoisonEvent strike, WorkKind work) =>
         new PoisonEvent.Struck(((PoisonEvent.Struck)strike).Strike with { Work = work });
 
     public static PoisonEvent Loss(int id, int image, int request, TimeSpan after) =>
@@ -69,10 +69,12 @@ internal static class PoisonGen
 
     public static PoisonEvent Release(int id, int image, TimeSpan after) => Released(id, image, Start + after);
 
+    // Each strike is an isolated attempt in a round of its own.
     private static PoisonEvent Struck(
         int id, int image, int tenant, CrashCause cause, int request, DateTimeOffset at) =>
-        new PoisonEvent.Struck(
-            new(Id(id), Image(image), Tenant(tenant), cause, "worker-1", at, Request(image, request)));
+        new PoisonEvent.Struck(new(
+            Id(id), Image(image), Tenant(tenant), cause, "worker-1", at, Request(image, request), Thumbnails,
+            new(Round: id + 1, IsIsolated: true)));
 
     private static PoisonEvent CreateLoss(int id, int image, int tenant, int request, DateTimeOffset at) =>
         Struck(id, image, tenant, CrashCause.Worker, request, at);

@@ -44,7 +44,7 @@ public sealed class PoisonStateTests
     }
 
     [Fact]
-    public void GetVerdict_WhenTenantExceedsBudget_SuspectsAllWorkUntilCrashesStop()
+    public void GetVerdict_WhenTenantExceedsBudget_SuspectsOtherImagesUntilCrashesStop()
     {
         var deaths = Enumerable.Range(0, 6).Select(id => Strike(id, image: id, tenant: 1, Minute * id)).ToList();
 

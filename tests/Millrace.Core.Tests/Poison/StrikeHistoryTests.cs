@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Millrace.Core.Poison;
 using static Millrace.Core.Tests.Poison.PoisonGen;
 
@@ -125,21 +124,6 @@ public sealed class StrikeHistoryTests
         });
 
         Assert.Equal(bound, worst);
-    }
-
-    [Fact]
-    public void KilledKernelAndItsWithdrawal_AreWrittenAsRelease03ReadsThem()
-    {
-        Fail(CrashCause.Killed);
-        var strike = Assert.Single(History.Active);
-
-        var struck = JsonNode.Parse(PoisonEventSerializer.Write(new PoisonEvent.Struck(strike)))!;
-        var lifted = JsonNode.Parse(PoisonEventSerializer.Write(PoisonEvent.Acquitted.Create(strike, "w", _now)))!;
-
-        Assert.Equal("1 strike 4", $"{struck["v"]} {struck["kind"]} {struck["cause"]}");
-        Assert.Equal(
-            $"acquittal {struck["id"]} {struck["request"]}",
-            $"{lifted["kind"]} {lifted["strike"]} {lifted["request"]}");
     }
 
     private void Fail(CrashCause cause, int conversions = 1, bool isFlagged = false)

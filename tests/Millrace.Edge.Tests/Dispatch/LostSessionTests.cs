@@ -66,7 +66,8 @@ public sealed class LostSessionTests
         {
             await edge.Ledger.AddStrikeAsync(
                 new(new Guid(round, 1, 0, new byte[8]), Fingerprint.ForImage(ticket.ContentHash, DispatchServer.Build),
-                    "open", CrashCause.Stall, "w", TimeProvider.System.GetUtcNow(), Attempt: new(round, true)),
+                    "open", CrashCause.Stall, "w", TimeProvider.System.GetUtcNow(), null, WorkKind.None,
+                    new(round, IsIsolated: true)),
                 Cancel);
         }
 

@@ -47,7 +47,7 @@ internal sealed class MemoryLedger : IPoisonLedger
         {
             var strike = new Strike(
                 new Guid(++_deaths, 0, 0, new byte[8]), fingerprint, "open", CrashCause.Signal, "w1",
-                Now.AddSeconds(-death));
+                Now.AddSeconds(-death), null, WorkKind.None, new(Round: death, IsIsolated: true));
             lock (_lock) _state = _state.Apply(new PoisonEvent.Struck(strike));
         }
         Changed?.Invoke();

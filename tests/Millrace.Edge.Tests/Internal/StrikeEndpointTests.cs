@@ -59,7 +59,7 @@ public sealed class StrikeEndpointTests
 
     private static Strike CreateStrike(int number, string hash) => new(
         new Guid(number, 0, 0, new byte[8]), Fingerprint.ForImage(hash, DispatchServer.Build), "open",
-        CrashCause.Signal, "w", TimeProvider.System.GetUtcNow());
+        CrashCause.Signal, "w", TimeProvider.System.GetUtcNow(), null, WorkKind.None, new(number, IsIsolated: true));
 
     private static async Task<HttpStatusCode> PostAsync(FakeWorker worker, byte[] report)
     {

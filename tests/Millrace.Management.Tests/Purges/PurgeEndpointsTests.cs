@@ -95,23 +95,6 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task PurgeOfAnOriginal_FromAnEdgeOfRelease04_IsRecorded()
-    {
-        using var http = new HttpClient { BaseAddress = _server.Address };
-        http.DefaultRequestHeaders.Authorization = new("Bearer", ManagementServer.Secret);
-        using var empty = new ByteArrayContent([]) { Headers = { ContentType = new("application/json") } };
-
-        using var response = await http.PostAsync(OriginalsProtocol.BuildPurgeUrl(Edge, Outdated), empty, Cancel);
-
-        Assert.Equal(200, (int)response.StatusCode);
-        Assert.Single(await ReadFeedAsync());
-    }
-
-    [Fact]
-    public void PurgeResponse_OfRelease04_CountsOnlyTheFirstPurge() =>
-        Assert.Equal(1, OriginalsProtocol.ReadCount("true"u8, sent: 300));
-
-    [Fact]
     public async Task IsErased_IsTrueOnlyAfterADeletedTenantHasBeenPurged()
     {
         var tenant = (await _server.CreateTenantAsync("a")).Tenant;

@@ -7,5 +7,6 @@ internal static class PoisonStrike
 {
     public static Strike Create(int number) => new(
         new Guid(number, 0, 0, new byte[8]), Fingerprint.ForImage(number.ToString("x64", null), "build"),
-        "tenant", CrashCause.Signal, "witness", TimeProvider.System.GetUtcNow());
+        "tenant", CrashCause.Signal, "witness", TimeProvider.System.GetUtcNow(), null, WorkKind.None,
+        new(Round: 1, IsIsolated: true));
 }

@@ -115,7 +115,9 @@ public sealed class SqlitePoisonLedgerTests : IAsyncDisposable
     private Task<PoisonVerdict> StrikeAsync(SqlitePoisonLedger ledger, int image, DateTimeOffset? at = null)
     {
         var id = new Guid(Interlocked.Increment(ref _strikes), 0, 0, new byte[8]);
-        var strike = new Strike(id, Image(image), "tenant", CrashCause.Memory, "worker", at ?? _time.GetUtcNow());
+        var strike = new Strike(
+            id, Image(image), "tenant", CrashCause.Memory, "worker", at ?? _time.GetUtcNow(), null, WorkKind.None,
+            new(Round: 1, IsIsolated: true));
         return ledger.AddStrikeAsync(strike, CancellationToken.None);
     }
 

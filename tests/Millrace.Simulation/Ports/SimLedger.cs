@@ -74,7 +74,7 @@ internal sealed class SimLedger : IPoisonLedger
         var isLost = poisonEvent is PoisonEvent.Struck ? PlantedBug.StrikeLost : PlantedBug.AcquittalLost;
         if (_bug == isLost) return PoisonVerdict.Suspect;
         if (_bug == PlantedBug.LossIsEvidence && poisonEvent is PoisonEvent.Struck { Strike: var strike })
-            poisonEvent = new PoisonEvent.Struck(strike with { Attempt = null });
+            poisonEvent = new PoisonEvent.Struck(strike with { Cause = CrashCause.Signal, Request = null });
         while (!await TryAppendAsync(poisonEvent, cancellationToken))
             await Task.Delay(RetryDelay, _process.Time, cancellationToken);
 

@@ -8,11 +8,10 @@ public sealed class HttpStrikeReporterTests
 
     private static readonly Strike Crash = new(
         new Guid(1, 0, 0, new byte[8]), Fingerprint.ForImage(new string('0', 64), "build"), "tenant",
-        CrashCause.Signal, "worker", DateTimeOffset.UnixEpoch);
+        CrashCause.Signal, "worker", DateTimeOffset.UnixEpoch, null, WorkKind.None, new(Round: 1, IsIsolated: false));
 
     [Theory]
     [InlineData(204, 0)]
-    [InlineData(404, 0)]
     [InlineData(500, 1)]
     [InlineData(null, 1)]
     public async Task Report_WhateverOneEdgeResponds_ReachesTheOther(int? status, int warnings)

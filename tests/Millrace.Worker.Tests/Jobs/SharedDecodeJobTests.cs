@@ -67,7 +67,7 @@ public sealed class SharedDecodeJobTests
         {
             await worker.Ledger.AddStrikeAsync(
                 new(new Guid(id, 0, 0, new byte[8]), banned, "tenant", CrashCause.Deadline, "worker",
-                    TimeProvider.System.GetUtcNow()),
+                    TimeProvider.System.GetUtcNow(), null, WorkKind.None, new(Round: 1, IsIsolated: true)),
                 Cancel);
         }
 

@@ -134,15 +134,15 @@ public sealed class AcquittalTests
         await acquitted;
         await worker.ConvertAsync(worker.Ticket(Good, "width=50"));
 
-        // Three conversions ran in quarantine. If the other transform had lifted the strike, only one would have.
-        Assert.Equal(3, alone.Count);
+        // The interrupted transform ran in quarantine. If the other one had lifted the strike, it would not have.
+        Assert.Single(alone);
     }
 
     [Fact]
     public async Task Interruption_WhileQuarantineIsBusy_DelaysOnlyItsOwnTransform()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var loss = CreateLossStrike(worker, worker.Ticket(Good)) with { Attempt = new(1, IsIsolated: false) };
+        var loss = CreateLossStrike(worker, worker.Ticket(Good));
         await worker.Ledger.AddStrikeAsync(loss, TestContext.Current.CancellationToken);
         using var busy = await worker.Slots.Quarantine.EnterAsync(TestContext.Current.CancellationToken);
 
@@ -257,5 +257,6 @@ public sealed class AcquittalTests
     private Strike CreateLossStrike(RunningWorker worker, Ticket ticket) => new(
         new Guid(++_losses, 0, 0, new byte[8]), Fingerprint.ForImage(ticket.ContentHash, worker.Pool.Build),
         "somebody", CrashCause.Worker, "edge", TimeProvider.System.GetUtcNow().AddSeconds(_losses - 60),
-        Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform));
+        Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform), WorkKind.None,
+        new(Round: _losses, IsIsolated: false));
 }

@@ -91,7 +91,7 @@ public sealed class IsolationTests
     private static Strike CreateStrike(RunningWorker worker, Ticket ticket, CrashCause cause, int round) => new(
         new Guid(round, 0, 0, new byte[8]),
         Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, ticket.Transform), "somebody", cause, "other",
-        TimeProvider.System.GetUtcNow(), Attempt: new(round, IsIsolated: round > 1));
+        TimeProvider.System.GetUtcNow(), null, WorkKind.None, new(round, IsIsolated: round > 1));
 
     private static void Kill(IEnumerable<int> ids)
     {

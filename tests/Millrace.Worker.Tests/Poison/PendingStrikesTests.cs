@@ -36,5 +36,5 @@ public sealed class PendingStrikesTests
 
     private static PoisonEvent.Struck Strike(int number, WorkKind work) => new(new Strike(
         new Guid(number, 0, 0, new byte[8]), Fingerprint.ForImage(number.ToString("x64", null), "build"), "anna",
-        CrashCause.Signal, "worker", TimeProvider.System.GetUtcNow(), Work: work));
+        CrashCause.Signal, "worker", TimeProvider.System.GetUtcNow(), null, work, new(Round: 1, IsIsolated: true)));
 }

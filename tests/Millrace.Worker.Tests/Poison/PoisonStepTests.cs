@@ -32,7 +32,7 @@ public sealed class PoisonStepTests
     {
         var strike = new Strike(
             Suspect.GetHandoverId(Suspect.Image, 1), Suspect.Image, "tenant", CrashCause.Signal, "worker", Now,
-            Attempt: new(1, IsIsolated: false));
+            null, WorkKind.None, new(1, IsIsolated: false));
 
         var step = PoisonStep.Decide(Status(PoisonVerdict.Unconfirmed, strike), false, false, isStopping);
 

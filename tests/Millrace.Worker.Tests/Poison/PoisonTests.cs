@@ -56,7 +56,7 @@ public sealed partial class PoisonTests
         var outcome = await worker.ConvertAsync(ticket);
 
         var entry = Assert.Single(worker.Ledger.List());
-        Assert.Equal([false, true], worker.Ledger.Strikes.Select(strike => strike.Attempt!.Value.IsIsolated));
+        Assert.Equal([false, true], worker.Ledger.Strikes.Select(strike => strike.Attempt.IsIsolated));
         Assert.Equal((failure, 2), (outcome.Failure, outcome.Timing.Attempts));
         Assert.Equal(Fingerprint.ForRequest(ticket.ContentHash, worker.Pool.Build, "width=100"), entry.Fingerprint);
         Assert.Equal((cause, true), (entry.Cause, entry.IsQuarantined));

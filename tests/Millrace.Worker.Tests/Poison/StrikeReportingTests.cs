@@ -40,7 +40,8 @@ public sealed class StrikeReportingTests
         var ticket = worker.Ticket(PoisonImage);
         var earlier = new Strike(
             new Guid(1, 0, 0, new byte[8]), Fingerprint.ForImage(ticket.ContentHash, worker.Pool.Build), "tenant",
-            CrashCause.Signal, "another worker", TimeProvider.System.GetUtcNow());
+            CrashCause.Signal, "another worker", TimeProvider.System.GetUtcNow(), null, WorkKind.None,
+            new(Round: 1, IsIsolated: false));
         await worker.Ledger.AddStrikeAsync(earlier, TestContext.Current.CancellationToken);
 
         await worker.ConvertAsync(ticket);

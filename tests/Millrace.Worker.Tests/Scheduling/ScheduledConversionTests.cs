@@ -111,7 +111,7 @@ public sealed class ScheduledConversionTests : IDisposable
 
     private Strike CreateStrike(StrikeAttempt attempt) => new(
         new Guid(++_strikes, 0, 0, new byte[8]), Suspect.Image, Suspect.Tenant, CrashCause.Signal, "other",
-        TimeProvider.System.GetUtcNow(), Attempt: attempt);
+        TimeProvider.System.GetUtcNow(), null, WorkKind.None, attempt);
 
     private sealed class HangingKernel : IKernelProvider, IQuarantineKernel
     {

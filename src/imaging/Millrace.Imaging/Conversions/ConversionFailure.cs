@@ -76,9 +76,6 @@ public enum ConversionFailure
     /// <summary>No worker completed the durable job within its time limit or attempt limit.</summary>
     NotWorkedOn = 36,
 
-    /// <summary>
-    /// The image is rejected temporarily because its conversions were interrupted repeatedly. Older releases cannot
-    /// read this value, so it is neither sent to an edge nor stored.
-    /// </summary>
+    /// <summary>The image is rejected temporarily because its conversions were interrupted repeatedly.</summary>
     ImageHeld = 37,
 }

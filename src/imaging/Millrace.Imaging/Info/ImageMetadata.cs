@@ -91,7 +91,7 @@ public sealed record ImageMetadata
 /// <summary>An RGBA color in the info response.</summary>
 public readonly record struct InfoColor(byte R, byte G, byte B, byte A);
 
-/// <summary>The JSON contract between the kernel and the edge. Adding fields is backward compatible.</summary>
+/// <summary>The JSON contract between the kernel and the edge. Unknown fields are ignored.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ImageMetadata))]
 internal sealed partial class ImageMetadataJson : JsonSerializerContext;

@@ -44,7 +44,7 @@ public readonly record struct InfoRequest(InfoParts Parts, int PaletteMax, int B
         return isSound ? requested : null;
     }
 
-    // Defaults are omitted, so that the text and the ETags computed from it are the same as in earlier releases.
+    // Defaults are omitted, so that a new option changes no existing ETag.
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{(int)Parts}-{PaletteMax}-{BlurhashX}-{BlurhashY}")
         + (Page == 0 && Still is null ? "" : string.Create(CultureInfo.InvariantCulture, $"-{Page}"))

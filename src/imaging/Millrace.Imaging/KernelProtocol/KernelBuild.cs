@@ -80,8 +80,7 @@ public static class KernelBuild
         ? !build.Contains(NoPdfToken, StringComparison.Ordinal)
         : Parts.All(part => part.Format != format || build.Contains(part.Part, StringComparison.Ordinal));
 
-    // An older kernel can have a library that it uses only for decoding, so check for the encoder token instead of the
-    // library name.
+    // A kernel can have a library that it uses only for decoding, so the library's name proves nothing.
     private static bool HasEncoder(string build, ImageFormat format) =>
         Parts.All(part => part.Format != format || build.Contains(GetEncoderToken(format), StringComparison.Ordinal));
 }

@@ -45,7 +45,7 @@ public sealed record IdentityReader(string Id, IdentityRole Role)
     /// </summary>
     public bool IsLeaving { get; init; }
 
-    /// <summary>The name of the reader's region. Null if the reader is release 0.2 or earlier.</summary>
+    /// <summary>The name of the reader's region, or null if the reader names none.</summary>
     public string? Region { get; init; }
 }
 
@@ -102,7 +102,7 @@ public sealed record IdentityPage
     /// </summary>
     public required int LiveEdges { get; init; }
 
-    /// <summary>All active regions. Null if the management service is release 0.2 or earlier.</summary>
+    /// <summary>All active regions. Null in a snapshot file of release 0.2 or earlier.</summary>
     public IReadOnlyList<RegionInfo>? Regions { get; init; }
 
     /// <summary>
@@ -113,8 +113,8 @@ public sealed record IdentityPage
 
     /// <summary>
     /// An opaque marker of the latest change up to <see cref="Head"/>, 1 to 64 characters from <c>a-z 0-9 -</c>. A
-    /// different database, or one restored from an older backup, does not recognize the marker. Null if the management
-    /// service is an older release that does not send markers.
+    /// different database, or one restored from an older backup, does not recognize the marker. Null in a snapshot file
+    /// that was stored without one.
     /// </summary>
     public string? History { get; init; }
 

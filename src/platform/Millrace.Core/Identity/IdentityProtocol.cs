@@ -37,13 +37,13 @@ public static class IdentityProtocol
 
     /// <summary>
     /// The query parameter that a reader sets to <c>true</c> when shutting down, so that it is no longer counted as
-    /// live. Release 0.1 of the management service ignores this parameter.
+    /// live.
     /// </summary>
     public const string Leaving = "leaving";
 
     /// <summary>
     /// The query parameter for <see cref="IdentityReader.Region"/>. If the request has the feed credential of another
-    /// region, the response is 403. Releases 0.1 and 0.2 neither send nor read this parameter.
+    /// region, the response is 403.
     /// </summary>
     public const string Region = "region";
 

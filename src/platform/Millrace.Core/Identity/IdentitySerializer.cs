@@ -9,9 +9,6 @@ namespace Millrace.Core.Identity;
 /// contains the format version. Fields can be added within a version, because readers ignore unknown fields. A change
 /// in meaning requires a new version, which older readers reject.
 /// </summary>
-/// <remarks>
-/// Release 0.2 rejects unknown entry types, so the list of regions is a field of every page instead of an entry.
-/// </remarks>
 public static class IdentitySerializer
 {
     /// <summary>The format version that this build writes and reads.</summary>

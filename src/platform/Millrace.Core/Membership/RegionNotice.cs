@@ -12,7 +12,7 @@ public abstract record RegionNotice
 {
     public byte[] Serialize() => JsonSerializer.SerializeToUtf8Bytes(this, NoticeJson.Default.RegionNotice);
 
-    /// <summary>Returns null if the notice is invalid, or is of a kind that a later release has added.</summary>
+    /// <summary>Returns null if the notice is invalid, or is of an unknown kind.</summary>
     public static RegionNotice? Parse(ReadOnlySpan<byte> json)
     {
         try

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Identity;
+using Millrace.Primitives;
 
 namespace Millrace.Core.Originals;
 
@@ -38,8 +39,7 @@ public static class OriginalsProtocol
 {
     /// <summary>
     /// The path for <c>POST</c>. The query has the first purge, and an optional JSON array has further ones. The
-    /// response is the number of recorded purges. Release 0.4 and earlier ignore the array and respond with
-    /// <c>true</c>.
+    /// response is the number of recorded purges.
     /// </summary>
     public const string PurgePath = "/feed/v1/original-purges";
 
@@ -74,9 +74,12 @@ public static class OriginalsProtocol
 
     public static byte[] WriteCount(int count) => Encoding.ASCII.GetBytes(count.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Parses the number of recorded purges. Any successful request has recorded the first one.</summary>
-    public static int ReadCount(ReadOnlySpan<byte> text, int sent) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? Math.Clamp(count, 1, sent) : 1;
+    /// <summary>Parses the number of recorded purges.</summary>
+    public static Result<int, string> ReadCount(ReadOnlySpan<byte> text, int sent)
+    {
+        if (!int.TryParse(text, CultureInfo.InvariantCulture, out var count)) return "The response is not a number.";
+        return Math.Clamp(count, 1, sent);
+    }
 
     public static string BuildErasedUrl(IdentityReader reader, string tenant) =>
         ErasedPath + IdentityProtocol.BuildQuery(reader) + Pair(Tenant, tenant);

@@ -61,7 +61,7 @@ public abstract record PoisonEvent
 
         /// <summary>
         /// Whether the image cannot have caused the strike. A withdrawal needs no matching request, and does not count
-        /// toward <see cref="PoisonRules.AcquittalsMax"/>. Older releases read it as an ordinary acquittal.
+        /// toward <see cref="PoisonRules.AcquittalsMax"/>.
         /// </summary>
         public bool IsWithdrawal { get; init; }
 

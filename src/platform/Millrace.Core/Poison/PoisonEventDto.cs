@@ -32,10 +32,6 @@ internal sealed class PoisonEventDto
     [JsonPropertyName("request"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Request { get; set; }
 
-    /// <summary>
-    /// The source and output formats. Older builds neither write nor read this field, and count the crash toward the
-    /// tenant's limit for all formats.
-    /// </summary>
     [JsonPropertyName("work"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Work { get; set; }
 
@@ -49,8 +45,8 @@ internal sealed class PoisonEventDto
     public bool Isolated { get; set; }
 
     /// <summary>
-    /// Marks <see cref="CrashCause.Killed"/>, which is stored as <see cref="CrashCause.Worker"/> because older builds
-    /// lift strikes only for that cause.
+    /// Only read. Releases up to 0.6 stored <see cref="CrashCause.Killed"/> as <see cref="CrashCause.Worker"/> with
+    /// this flag.
     /// </summary>
     [JsonPropertyName("killed"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Killed { get; set; }
@@ -72,9 +68,8 @@ internal sealed class PoisonEventDto
             case PoisonEvent.Struck { Strike: var strike }:
                 (form.Kind, form.By, form.Tenant, form.Cause) =
                     (Strike, strike.Witness, strike.Tenant, (int)strike.Cause);
-                (form.Request, form.Work) = (strike.Request?.Text, strike.Work?.Text);
-                (form.Round, form.Isolated) = strike.Attempt.GetValueOrDefault();
-                if (strike.Cause == CrashCause.Killed) (form.Cause, form.Killed) = ((int)CrashCause.Worker, true);
+                (form.Request, form.Work) = (strike.Request?.Text, strike.Work.Text);
+                (form.Round, form.Isolated) = strike.Attempt;
                 break;
             case PoisonEvent.Acquitted acquitted:
                 (form.Kind, form.By, form.Request, form.StrikeId) =
@@ -131,10 +126,11 @@ internal sealed class PoisonEventDto
     // If the request fingerprint is invalid, the crash still counts, but a later success cannot clear it.
     private Fingerprint? GetRequestFingerprint() => IsFingerprint(Request) ? new Fingerprint(Request!) : null;
 
-    // A value that is too long is treated as missing, as it is in events from older builds.
-    private WorkKind? GetWorkKind() => Work is { Length: <= WorkKind.LengthMax } ? new WorkKind(Work) : null;
+    private WorkKind GetWorkKind() => Work is { Length: <= WorkKind.LengthMax } ? new(Work) : WorkKind.None;
 
-    private StrikeAttempt? GetAttempt() => Round is > 0 and < int.MaxValue ? new(Round, Isolated) : null;
+    // Releases up to 0.3 stored no round. Their crashes count as isolated, so that two still quarantine an image.
+    private StrikeAttempt GetAttempt() =>
+        Round is > 0 and < int.MaxValue ? new(Round, Isolated) : new(Round: 1, IsIsolated: true);
 
     private static bool IsFingerprint(string? text) =>
         text is { Length: >= 64 and <= Poison.Fingerprint.LengthMax };

@@ -35,8 +35,8 @@ public sealed class PoisonState
     /// </summary>
     private RecentMap<Fingerprint, ImmutableArray<Strike>> Fingerprints { get; init; }
 
-    // Crashes by tenant and by source and output format. Work is null for crashes reported without formats.
-    private RecentMap<(string Tenant, WorkKind? Work), CrashHistory> Tenants { get; init; }
+    // Crashes by tenant and by source and output format.
+    private RecentMap<(string Tenant, WorkKind Work), CrashHistory> Tenants { get; init; }
 
     // The crashes that a later success has cleared. They are stored separately, because the event that clears a crash
     // can arrive before the report of the crash. Request is null for a withdrawal.
@@ -101,12 +101,12 @@ public sealed class PoisonState
     }
 
     /// <summary>
-    /// Returns whether a tenant has exceeded its crash limit, either for the given formats or through crashes reported
-    /// without formats. The count resets after <see cref="PoisonRules.TenantWindow"/> without a crash.
+    /// Returns whether a tenant has exceeded its crash limit for the given formats. The count resets after
+    /// <see cref="PoisonRules.TenantWindow"/> without a crash.
     /// </summary>
     /// <param name="work">The source and output formats, or null if they are not known yet.</param>
     public bool IsOverBudget(string tenant, WorkKind? work, DateTimeOffset now) =>
-        IsBudgetExceeded((tenant, null), now) || (work is not null && IsBudgetExceeded((tenant, work), now));
+        work is { } known && IsBudgetExceeded((tenant, known), now);
 
     /// <summary>Returns the current strikes of a fingerprint.</summary>
     public StrikeHistory GetHistory(Fingerprint fingerprint, DateTimeOffset now) =>
@@ -136,14 +136,14 @@ public sealed class PoisonState
         };
     }
 
-    private RecentMap<(string Tenant, WorkKind? Work), CrashHistory> ChargeBudget(
-        (string, WorkKind?) budget, DateTimeOffset at)
+    private RecentMap<(string Tenant, WorkKind Work), CrashHistory> ChargeBudget(
+        (string, WorkKind) budget, DateTimeOffset at)
     {
         Tenants.TryGet(budget, out var deaths);
         return Tenants.Set(budget, CrashHistory.Append(deaths, at, _rules));
     }
 
-    private bool IsBudgetExceeded((string, WorkKind?) budget, DateTimeOffset now) =>
+    private bool IsBudgetExceeded((string, WorkKind) budget, DateTimeOffset now) =>
         Tenants.TryGet(budget, out var deaths) && deaths.IsPast && now - deaths.Last < _rules.TenantWindow;
 
     private PoisonEntry CreateEntry(StrikeHistory history, DateTimeOffset now)

@@ -10,12 +10,12 @@ namespace Millrace.Core.Poison;
 /// </param>
 /// <param name="Work">
 /// The source and output formats under which the strike counts toward the tenant's crash limit, or
-/// <see cref="WorkKind.None"/>. Null if an older build reported the strike, which then counts for all formats.
+/// <see cref="WorkKind.None"/>.
 /// </param>
-/// <param name="Attempt">How the image ran. Null if release 0.3 or earlier recorded the strike.</param>
+/// <param name="Attempt">How the image ran.</param>
 public sealed record Strike(
     Guid Id, Fingerprint Fingerprint, string Tenant, CrashCause Cause, string Witness, DateTimeOffset At,
-    Fingerprint? Request = null, WorkKind? Work = null, StrikeAttempt? Attempt = null)
+    Fingerprint? Request, WorkKind Work, StrikeAttempt Attempt)
 {
     /// <summary>
     /// Whether the kernel failed by itself or exceeded a limit. Any other strike is an interruption, which is not
@@ -24,11 +24,10 @@ public sealed record Strike(
     public bool IsCrash => Cause is not (CrashCause.Worker or CrashCause.Stall or CrashCause.Killed);
 
     /// <summary>Whether a retry may cost another kernel, so that concurrent strikes get only one retry.</summary>
-    public bool NeedsConfirmation => (IsCrash || Cause == CrashCause.Stall) && Attempt is { IsIsolated: false };
+    public bool NeedsConfirmation => (IsCrash || Cause == CrashCause.Stall) && !Attempt.IsIsolated;
 
-    // Releases up to 0.3 rely on their strikes to isolate the whole image.
     internal bool IsInterruptionOfAnother(Fingerprint request) =>
-        this is { IsCrash: false, Attempt: not null, Request: { } own } && own != request && Fingerprint != request;
+        this is { IsCrash: false, Request: { } own } && own != request && Fingerprint != request;
 }
 
 /// <summary>The conditions under which a conversion started.</summary>

@@ -23,7 +23,7 @@ public sealed class StrikeHistory
     public IReadOnlyList<Strike> Active => _active;
 
     /// <summary>The round of a conversion that starts now.</summary>
-    public int NextRound => 1 + (_strikes.Max(strike => strike.Attempt?.Round) ?? 0);
+    public int NextRound => 1 + _strikes.Select(GetRound).DefaultIfEmpty().Max();
 
     public PoisonVerdict Verdict => this switch
     {
@@ -40,18 +40,15 @@ public sealed class StrikeHistory
         get
         {
             var repeats = _active.DistinctBy(GetRound).Count() - 1;
-            var latest = _active.FindLast(strike => strike is { IsCrash: false, Attempt: not { IsIsolated: false } });
+            var latest = _active.FindLast(strike => strike is { IsCrash: false, Attempt.IsIsolated: true });
             if (repeats < 1 || latest is null) return TimeSpan.Zero;
             var left = latest.At + PoisonRules.GetHoldDuration(repeats) - _now;
             return left > TimeSpan.Zero ? left : TimeSpan.Zero;
         }
     }
 
-    // Releases up to 0.3 rely on every process to reject an image after two of their strikes, whatever the cause.
-    private bool IsQuarantined =>
-        _active.Count(strike => strike.Attempt is null) >= _rules.StrikesToQuarantine
-        || (_active.Count >= _rules.StrikesToQuarantine
-            && _active.Exists(strike => strike is { IsCrash: true, Attempt: not { IsIsolated: false } }));
+    private bool IsQuarantined => _active.Count >= _rules.StrikesToQuarantine
+        && _active.Exists(strike => strike is { IsCrash: true, Attempt.IsIsolated: true });
 
     // The isolated retry ends this state, with either a strike in a new round or an acquittal.
     private bool IsUnconfirmed
@@ -66,7 +63,7 @@ public sealed class StrikeHistory
     }
 
     // The earliest rounds are acquitted first, so the result does not depend on the order in which events arrived.
-    private IEnumerable<IGrouping<(int, Guid), Strike>> AcquittedRounds =>
+    private IEnumerable<IGrouping<int, Strike>> AcquittedRounds =>
         _strikes.Where(_state.IsAcquitted).GroupBy(GetRound).Take(_rules.AcquittalsMax);
 
     /// <summary>
@@ -106,7 +103,5 @@ public sealed class StrikeHistory
     private static IOrderedEnumerable<Strike> Sort(IEnumerable<Strike> strikes) =>
         strikes.OrderBy(strike => strike.At).ThenBy(strike => strike.Id);
 
-    // Each strike of an older release is a round of its own.
-    private static (int, Guid) GetRound(Strike strike) =>
-        strike.Attempt is { } attempt ? (attempt.Round, Guid.Empty) : (0, strike.Id);
+    private static int GetRound(Strike strike) => strike.Attempt.Round;
 }

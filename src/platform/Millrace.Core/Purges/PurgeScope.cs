@@ -5,23 +5,18 @@ namespace Millrace.Core.Purges;
 /// <summary>
 /// Selects cached images of one tenant. It contains only hashes, because a source URL can contain credentials.
 /// </summary>
-/// <param name="Sources">The hashes of the source's spellings, or an empty list to select all sources.</param>
+/// <param name="Sources">
+/// The hash of the source, or an empty list to select all sources. A purge that release 0.6 stored can have several.
+/// </param>
 /// <param name="Tag">The hash of the tag, or null to select images regardless of their tags.</param>
 public sealed record PurgeScope(ulong Tenant, IReadOnlyList<ulong> Sources, ulong? Tag)
 {
     private const int HashDigits = 16;
 
-    public static PurgeScope Create(string tenant, string? source, string? tag)
-    {
-        // Release 0.2 stored the hash of the source as it was written, without normalizing it.
-        string[] spellings = source is null
-            ? []
-            : [PurgeHashes.Normalize(source), source, Uri.UnescapeDataString(source)];
-        return new(
-            PurgeHashes.HashTenant(tenant),
-            [.. spellings.Distinct().Select(spelling => PurgeHashes.HashSource(tenant, spelling))],
-            tag is null ? null : PurgeHashes.HashTag(tenant, tag));
-    }
+    public static PurgeScope Create(string tenant, string? source, string? tag) => new(
+        PurgeHashes.HashTenant(tenant),
+        source is null ? [] : [PurgeHashes.HashSource(tenant, PurgeHashes.Normalize(source))],
+        tag is null ? null : PurgeHashes.HashTag(tenant, tag));
 
     /// <summary>Parses the result of <see cref="ToString"/>. Returns null if the text is invalid.</summary>
     public static PurgeScope? Parse(string text)

@@ -6,7 +6,7 @@ namespace Millrace.Core.Status;
 /// </summary>
 /// <param name="Name">The edge's display name, which does not have to be unique.</param>
 /// <param name="IntervalSeconds">The time until the next report.</param>
-/// <param name="Blocked">Null in the reports of release 0.3.</param>
+/// <param name="Blocked">Null in a report that the management database of release 0.3 stored.</param>
 public sealed record EdgeReport(
     string Name, string Version, DateTimeOffset StartedAt, double IntervalSeconds, TrafficReport Traffic,
     IReadOnlyList<LaneReport> Lanes, IReadOnlyList<WorkerReport> Workers, IReadOnlyList<QuarantineReport> Quarantined,

@@ -21,8 +21,7 @@ public sealed record RegionOverview
     [Description("Target for clientAvailability, as a fraction.")]
     public required double Objective { get; init; }
 
-    [Description("Number of edges that are connected to the management service. Release 0.2 and earlier are counted "
-        + "here but do not report.")]
+    [Description("Number of edges that are connected to the management service.")]
     public required int LiveEdges { get; init; }
 
     [Description("Availability in the last 5 minutes, hour and 30 days. A silent region has only the 30-day window.")]

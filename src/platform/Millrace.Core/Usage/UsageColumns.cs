@@ -38,7 +38,7 @@ public static class UsageColumns
 
     /// <summary>
     /// Number of <see cref="UsageClass.Avif"/> results of a job with several result classes (nullable 32-bit integer).
-    /// Null if all results belong to <see cref="Class"/>. Segments from older versions lack this column.
+    /// Null if all results belong to <see cref="Class"/>. A stored segment can lack this column.
     /// </summary>
     public const string AvifResults = "avif_results";
 

@@ -20,7 +20,7 @@ namespace Millrace.Core.WorkerProtocol;
 /// the worker reports the release over its session, so the edge either receives the message or sees the session
 /// end.</item>
 /// <item>Strikes: after a kernel crash, <c>POST <see cref="StrikesPath"/></c> sends a <see cref="StrikeReport"/> to
-/// every edge that has a session. Returns 204 once the edge counts the strikes. Older edges return 404.</item>
+/// every edge that has a session. Returns 204 once the edge counts the strikes.</item>
 /// <item>Verification: <c>GET <see cref="EdgePath"/>{id}</c> answers an <see cref="Membership.EdgeAnnouncement"/>.
 /// Returns 204 from the edge with that ID, and 410 from any other.</item>
 /// </list>
@@ -32,9 +32,6 @@ public static class WorkerProtocolHttp
     /// releases must agree on it, so it cannot change.
     /// </summary>
     public const uint ResultMagic = 0x334B524D;
-
-    /// <summary>"MRK2", the only value that release 0.2 sends and accepts. Its results have the same layout.</summary>
-    public const uint OldResultMagic = 0x324B524D;
 
     /// <summary>The path of the WebSocket for worker sessions.</summary>
     public const string SessionPath = "/internal/v1/session";
@@ -59,7 +56,6 @@ public static class WorkerProtocolHttp
 
     /// <summary>
     /// The session request header that identifies the worker's object store (see <see cref="Objects.StoreIdentity"/>).
-    /// Older workers do not send this header, and older edges ignore it.
     /// </summary>
     public const string Store = "Millrace-Store";
 

@@ -24,7 +24,7 @@ internal static class ResultReader
         var head = new byte[KernelFrames.ReplyHeaderBytes];
         if (!await FillAsync(body, head, cancellationToken)) return null;
         var magic = BinaryPrimitives.ReadUInt32LittleEndian(head);
-        if (magic is not (WorkerProtocolHttp.ResultMagic or WorkerProtocolHttp.OldResultMagic)) return null;
+        if (magic != WorkerProtocolHttp.ResultMagic) return null;
         BinaryPrimitives.WriteUInt32LittleEndian(head, KernelFrames.Magic);
         if (KernelReplyHeader.Read(head, imageBytesMax) is not { Sequence: > 0 } header) return null;
         return header.Failure == 0

@@ -100,9 +100,7 @@ internal sealed class FeedEndpoints(
     // A feed credential can purge only single versions of originals.
     private async Task PurgeOriginalsAsync(HttpContext context, IdentityReader reader)
     {
-        var further = context.Request.ContentLength > 0
-            ? await JsonBody.ReadAsync(context, OriginalsProtocol.PurgesType)
-            : Array.Empty<OriginalPurge>();
+        var further = await JsonBody.ReadAsync(context, OriginalsProtocol.PurgesType);
         if (!further.IsSuccess)
         {
             await ProblemWriter.WriteAsync(context, further.Error);

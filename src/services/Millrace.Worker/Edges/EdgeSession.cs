@@ -52,9 +52,6 @@ internal sealed class EdgeSession : IAsyncDisposable
     /// <summary>The edge's current time as reported in its welcome message.</summary>
     public DateTimeOffset EdgeTimeAtWelcome { get; private set; }
 
-    /// <summary>The magic number of results for this edge, or null before the first result.</summary>
-    public uint? ResultMagic { get; set; }
-
     /// <summary>Opens a session by connecting, sending the hello message and waiting for the welcome message.</summary>
     /// <param name="self">The worker identity sent in the hello message.</param>
     /// <param name="onPace">

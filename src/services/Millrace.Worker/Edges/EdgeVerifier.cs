@@ -19,7 +19,7 @@ internal sealed partial class EdgeVerifier(
 {
     private const int ConcurrencyMax = 16;
 
-    // A region may have no edge that responds: all can be down, or run a release before 0.6.
+    // All edges of the region can be down.
     private static readonly TimeSpan StartupWaitMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ResponseWaitMax = TimeSpan.FromSeconds(5);
 

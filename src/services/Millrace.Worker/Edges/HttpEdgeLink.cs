@@ -70,7 +70,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             throw;
         }
 
-        async Task<ClaimResult?> AskAsync(EdgeSession session, CancellationToken token)
+        async Task<ClaimResult?> AskAsync(CancellationToken token)
         {
             asked = true;
             return await FetchOnceAsync(address, ticket, token);
@@ -86,8 +86,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     {
         if (_connector.ParseAddress(ticket.Source) is not { } address) return false;
         var taken = await CallAsync(
-            ticket, address, (session, token) => DeliverOnceAsync(address, session, ticket, outcome, token),
-            cancellationToken);
+            ticket, address, token => DeliverOnceAsync(address, ticket, outcome, token), cancellationToken);
         return taken.IsTaken;
     }
 
@@ -122,8 +121,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     /// </summary>
     /// <param name="call">Performs the call. Returns null if the edge does not recognize the session.</param>
     private async Task<T> CallAsync<T>(
-        Ticket ticket, Uri address, Func<EdgeSession, CancellationToken, Task<T?>> call,
-        CancellationToken cancellationToken)
+        Ticket ticket, Uri address, Func<CancellationToken, Task<T?>> call, CancellationToken cancellationToken)
         where T : class
     {
         using var use = _connections.Acquire(ticket.Source, address);
@@ -134,7 +132,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             {
                 var session = await WaitForSessionAsync(use.Connection.GetSessionAsync(timeout.Token));
                 _acceptance?.Accept();
-                if (await call(session, timeout.Token) is { } answer) return answer;
+                if (await call(timeout.Token) is { } answer) return answer;
                 await use.Connection.DiscardSessionAsync(session);
             }
         }
@@ -168,9 +166,8 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
     }
 
     private async Task<Delivery?> DeliverOnceAsync(
-        Uri edge, EdgeSession session, Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
+        Uri edge, Ticket ticket, ConversionOutcome outcome, CancellationToken cancellationToken)
     {
-        var magic = session.ResultMagic ??= await FindResultMagicAsync(edge, cancellationToken);
         var timing = string.Create(
             CultureInfo.InvariantCulture,
             $"{(long)outcome.Timing.Converted.TotalMicroseconds},{outcome.Timing.Attempts}");
@@ -178,7 +175,7 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             edge, HttpMethod.Post, WorkerProtocolHttp.ResultPath + ticket.Id.ToString("N"),
             request =>
             {
-                request.Content = new ResultContent(outcome, magic);
+                request.Content = new ResultContent(outcome);
                 request.Headers.TryAddWithoutValidation(WorkerProtocolHttp.Converted, timing);
             },
             cancellationToken);
@@ -189,17 +186,6 @@ internal sealed partial class HttpEdgeLink : IEdgeLink, IAsyncDisposable
             HttpStatusCode.PreconditionFailed => null,
             var status => throw CreateStatusException(ticket.Source, status),
         };
-    }
-
-    // An edge does not announce its release. Release 0.2 lacks the route for strikes, and later ones reject an empty
-    // report.
-    private async Task<uint> FindResultMagicAsync(Uri edge, CancellationToken cancellationToken)
-    {
-        using var response = await _connector.SendAsync(
-            edge, HttpMethod.Post, WorkerProtocolHttp.StrikesPath, null, cancellationToken);
-        return response.StatusCode == HttpStatusCode.NotFound
-            ? WorkerProtocolHttp.OldResultMagic
-            : WorkerProtocolHttp.ResultMagic;
     }
 
     // A call gives up early, because it occupies a kernel that other edges could use.

@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Poison;
 using Millrace.Core.WorkerProtocol;
@@ -26,9 +25,7 @@ internal sealed partial class HttpStrikeReporter(
             using var response = await connector.SendAsync(
                 edge, HttpMethod.Post, WorkerProtocolHttp.StrikesPath,
                 request => request.Content = new ByteArrayContent(report), timeout.Token);
-
-            // Edges of releases 0.1 and 0.2 do not have this route.
-            if (response.StatusCode != HttpStatusCode.NotFound) response.EnsureSuccessStatusCode();
+            response.EnsureSuccessStatusCode();
         }
         catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
         {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
+using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.KernelProtocol;
 
@@ -18,14 +19,13 @@ internal sealed class ResultContent : HttpContent
     /// <summary>
     /// Creates the content. The caller owns the outcome and must keep it alive until the content has been sent.
     /// </summary>
-    /// <param name="magic">The magic number that the edge accepts.</param>
-    public ResultContent(ConversionOutcome outcome, uint magic)
+    public ResultContent(ConversionOutcome outcome)
     {
         var text = outcome.Image is null ? EncodeReason(outcome.Reason) : [];
         _image = outcome.Image?.Bytes ?? default;
         _head = new byte[KernelFrames.ReplyHeaderBytes + text.Length];
         CreateHeader(outcome, text.Length).Write(_head);
-        BinaryPrimitives.WriteUInt32LittleEndian(_head, magic);
+        BinaryPrimitives.WriteUInt32LittleEndian(_head, WorkerProtocolHttp.ResultMagic);
         text.CopyTo(_head, KernelFrames.ReplyHeaderBytes);
     }
 

@@ -54,7 +54,7 @@ internal static class JobUsage
         ];
     }
 
-    // Omit the counts if there is only one class, so that the record is identical to the one older versions write.
+    // Omit the counts if there is only one class, because the class of the record then implies them.
     private static ResultCounts? CountByClass(List<UsageClass> classes, int results)
     {
         if (classes.Distinct().Count() < 2) return null;

@@ -168,7 +168,7 @@ internal sealed partial class LeaseHandler(
         }
         slot.ReleaseSlots();
 
-        // Older edges cannot read ImageHeld. Newer ones find the hold in their own copy of the ledger.
+        // A result cannot carry the end of a hold. For WorkerLost, the edge finds it in its own copy of the ledger.
         if (outcome.Failure == ConversionFailure.ImageHeld)
             outcome = outcome with { Failure = ConversionFailure.WorkerLost };
         var taken = await edge.DeliverAsync(lease.Ticket, outcome, deadline);

@@ -97,7 +97,7 @@ internal sealed partial class PendingStrikes(
         var strike = (poisonEvent as PoisonEvent.Struck)?.Strike;
         var wasPast = IsOverBudget(strike);
         var verdict = await ledger.AddAsync(poisonEvent, cancellationToken).WaitAsync(cancellationToken);
-        if (!wasPast && IsOverBudget(strike)) LogBudgetSpent(strike!.Tenant, strike.Work!.Value);
+        if (!wasPast && IsOverBudget(strike)) LogBudgetSpent(strike!.Tenant, strike.Work);
         return verdict;
     }
 
