@@ -70,6 +70,15 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         return result;
     }
 
+    /// <summary>Removes one version without using the trash, if it is live. The caller deletes its file.</summary>
+    public async Task EraseAsync(StoredOriginal original, CancellationToken cancellationToken)
+    {
+        var current = await _live.FindAsync(original.Path, cancellationToken);
+        if (current?.Version != original.Version) return;
+        await SetAsync(original.Path, current, null, cancellationToken);
+        draft.Discard(OriginalKeys.Content(draft.Tenant, original.Version));
+    }
+
     /// <summary>Records that an announced write is part of the commit.</summary>
     /// <param name="uploadedAt">The time at which the write began, if it has stored a file.</param>
     public void Acknowledge(Guid id, DateTimeOffset? uploadedAt)

@@ -32,6 +32,7 @@ public sealed class OriginalLibrary
         Trash = new(store, log, _latest, trash, _batcher, time);
         Sweep = new(store, log, _tree, _writer, Trash, time);
         _garbage = new(store, log, Sweep, time);
+        ErasureMarks = new(store);
         Unfinished = new(store, time);
     }
 
@@ -40,6 +41,8 @@ public sealed class OriginalLibrary
     public OriginalSweep Sweep { get; }
 
     public OriginalTrash Trash { get; }
+
+    public ErasureMarks ErasureMarks { get; }
 
     public UnfinishedUploads Unfinished { get; }
 
@@ -236,6 +239,14 @@ public sealed class OriginalLibrary
         var (announcement, file) = (OriginalKeys.Change(tenant, change.Id), OriginalKeys.Content(tenant, change.Id));
         await Store.WriteJsonAsync(
             announcement, change.Path, IndexJson.Default.String, PutMode.Create, cancellationToken);
+
+        // An erasure stores its mark before it reads the announcements, so one of the two notices the other.
+        if (change.Conditions.ErasureStamp is { } stamp
+            && stamp != await ErasureMarks.ReadStampAsync(tenant, change.Path, cancellationToken))
+        {
+            await Store.DeleteAsync(announcement, CancellationToken.None);
+            return new(WriteStatus.Erased, null, null);
+        }
         try
         {
             if (change.Original is not null) await Store.PutAsync(file, content, PutMode.Create, cancellationToken);

@@ -121,9 +121,10 @@ public sealed class OriginalSweep
             .Where(key => OriginalKeys.ParseNumber(key) <= commit.Number);
         await DeleteAsync(
             contents.Concat(nodes).Concat(markers).Concat(announced.ToAsyncEnumerable()), cancellationToken);
+        await DeleteAsync(ListKeysAsync(ErasureMarks.GetPrefix(tenant), null, cancellationToken), cancellationToken);
         string[] prefixes =
             [OriginalKeys.GetPrefix(tenant), JobKeys.GetJobsPrefix(tenant), JobKeys.GetUploadsPrefix(tenant)];
-        foreach (var prefix in prefixes) await _store.DeleteUnlistedAsync(prefix, cancellationToken);
+        foreach (var prefix in prefixes) await _store.DeleteUnlistedAsync(prefix, hashes: null, cancellationToken);
         await _store.PutAsync(OriginalKeys.Erasure(tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
     }
 

@@ -135,7 +135,7 @@ public sealed class OriginalTrash
 
     // The edit returns the number of its changes. The announcement leads the sweep to the garbage of the commit, and
     // to the file if the write fails.
-    private async Task<int> EditAsync(
+    internal async Task<int> EditAsync(
         string tenant, Func<IndexEditor, TrashEditor, CancellationToken, Task<int>> edit,
         (Guid Id, ReadOnlyMemory<byte> Content)? file = null)
     {

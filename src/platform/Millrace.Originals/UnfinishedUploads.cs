@@ -114,7 +114,7 @@ public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
             count++;
         }
         await DeleteOrphansAsync($"{UploadParts.Prefix}{tenant}/", cancellationToken);
-        await store.DeleteUnlistedAsync($"{UploadParts.Prefix}{tenant}/", cancellationToken);
+        await store.DeleteUnlistedAsync($"{UploadParts.Prefix}{tenant}/", hashes: null, cancellationToken);
         return count;
     }
 

@@ -40,6 +40,9 @@ public sealed record WriteConditions
     /// <summary>Whether an upload of the current bytes stores a new version, which records its request.</summary>
     public bool RewritesIdentical { get; init; }
 
+    /// <summary>The stamp from <see cref="ErasureMarks"/> that the path must still have, or null.</summary>
+    public string? ErasureStamp { get; init; }
+
     /// <summary>Evaluates <see cref="IfMatch"/> or, if there is none, <see cref="IfUnmodifiedSince"/>.</summary>
     public bool IsUnchanged(StoredOriginal? current) => IfMatch is not null
         ? Matches(IfMatch, current)
@@ -111,6 +114,9 @@ public enum WriteStatus
 
     /// <summary>The permission for a single upload has already been used.</summary>
     ClaimTaken,
+
+    /// <summary>The path has been erased since <see cref="WriteConditions.ErasureStamp"/> was read.</summary>
+    Erased,
 }
 
 /// <summary>The result of an upload or a deletion.</summary>

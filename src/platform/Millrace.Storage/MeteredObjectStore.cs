@@ -47,8 +47,10 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
         },
         _ => StorageOutcome.Done);
 
-    public Task DeleteUnlistedAsync(string prefix, CancellationToken cancellationToken) =>
-        store.DeleteUnlistedAsync(prefix, cancellationToken);
+    public Task DeleteUnlistedAsync(string prefix, IReadOnlySet<string>? hashes, CancellationToken cancellationToken) =>
+        store.DeleteUnlistedAsync(prefix, hashes, cancellationToken);
+
+    public Task<bool> TryScrubAsync(CancellationToken cancellationToken) => store.TryScrubAsync(cancellationToken);
 
     public Task CompactAsync(CancellationToken cancellationToken) => store.CompactAsync(cancellationToken);
 

@@ -52,10 +52,18 @@ public interface IObjectStore
 
     /// <summary>Deletes the files on a local disk that were written for a prefix, but are no longer listed.</summary>
     /// <param name="prefix">Two segments of a key, each with its slash, such as <c>originals/TENANT/</c>.</param>
-    Task DeleteUnlistedAsync(string prefix, CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <param name="hashes">The SHA-256 hashes of the files to delete, or null for all files.</param>
+    Task DeleteUnlistedAsync(string prefix, IReadOnlySet<string>? hashes, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
-    /// <summary>Removes the remains of deleted objects from a local disk, unless a backup is reading them.</summary>
+    /// <summary>Returns the space of deleted objects to a local disk, unless a backup is reading them.</summary>
     Task CompactAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>
+    /// Removes every fragment of deleted objects from a local disk. This rewrites all small objects. Returns false if a
+    /// backup is reading the store.
+    /// </summary>
+    Task<bool> TryScrubAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 }
 
 /// <summary>Specifies whether a write may replace an existing object.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Millrace.Primitives.Files;
 
@@ -129,6 +130,13 @@ internal sealed class ContentFiles : IDisposable
         if (!File.Exists(Path.Combine(_store, AsideName, id))) return;
         using var aside = OpenAside();
         _ = TryMove(id, aside, GetDirectory(id));
+    }
+
+    /// <summary>Returns the SHA-256 hash of a set-aside file, in lowercase hexadecimal.</summary>
+    public string HashAside(string id)
+    {
+        using var file = File.OpenRead(Path.Combine(_store, AsideName, id));
+        return Convert.ToHexStringLower(SHA256.HashData(file));
     }
 
     /// <summary>Deletes a file from the set-aside directory, if it is there.</summary>

@@ -33,6 +33,8 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private readonly ContentTransfer _transfer;
     private readonly ObjectDatabase _database;
     private readonly ObjectWriter _writer;
+    private readonly DatabaseScrubber _scrubber;
+    private volatile bool _hasSwept;
 
     /// <summary>Opens the store, creating its directory if necessary.</summary>
     /// <exception cref="IOException">The directory cannot be opened or created.</exception>
@@ -49,6 +51,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         _disk = new DiskThreads(_options, time);
         _transfer = new ContentTransfer(_files, _disk, _space);
         _writer = new ObjectWriter(_database, _database.Open(), _space, _options, time);
+        _scrubber = new DatabaseScrubber(_database, _writer, _disk);
     }
 
     public long? FreeBytes => _space.FreeBytes;
@@ -126,22 +129,22 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         await DeleteFileAsync(file);
     }
 
-    public async Task DeleteUnlistedAsync(string prefix, CancellationToken cancellationToken)
+    public async Task DeleteUnlistedAsync(
+        string prefix, IReadOnlySet<string>? hashes, CancellationToken cancellationToken)
     {
+        // The first sweep sets aside the files that a crash has left.
+        if (!_hasSwept) await SweepAsync(cancellationToken);
         var owned = (await ListAsideAsync(cancellationToken)).Where(id => ContentIds.BelongsTo(id, prefix));
-        foreach (var ids in owned.Chunk(PageObjects)) await _disk.RunAsync(() => RemoveAside(ids), cancellationToken);
+        foreach (var id in owned) await _disk.RunAsync(() => RemoveAside(id, hashes), cancellationToken);
     }
 
-    public async Task CompactAsync(CancellationToken cancellationToken)
-    {
-        bool hasMore;
-        do hasMore = await _writer.ExecuteAsync(table => table.ReleaseFreePages(), bytes: 0, cancellationToken);
-        while (hasMore);
-        await _disk.RunAsync(_database.TryTruncateLog, cancellationToken);
-    }
+    public Task CompactAsync(CancellationToken cancellationToken) => _scrubber.TryCompactAsync(cancellationToken);
+
+    public Task<bool> TryScrubAsync(CancellationToken cancellationToken) => _scrubber.TryScrubAsync(cancellationToken);
 
     public void Dispose()
     {
+        _scrubber.Dispose();
         _writer.Dispose();
         _disk.Dispose();
         _database.Dispose();
@@ -159,6 +162,7 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             var each = folder;
             counts = counts.Add(await _disk.RunAsync(() => Sweep(each), cancellationToken));
         }
+        _hasSwept = true;
         return counts;
     }
 
@@ -197,11 +201,12 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
     private Task<List<string>> ListAsideAsync(CancellationToken cancellationToken) => _disk.RunAsync(
         () => ContentFiles.ListAside(_options.Folder).Select(file => file.Name).ToList(), cancellationToken);
 
-    private int RemoveAside(string[] ids)
+    private bool RemoveAside(string id, IReadOnlySet<string>? hashes)
     {
-        var unlisted = _database.Read(table => Array.FindAll(ids, id => !table.HasFile(id)));
-        Array.ForEach(unlisted, _files.RemoveAside);
-        return unlisted.Length;
+        if (_database.Read(table => table.HasFile(id))) return false;
+        if (hashes?.Contains(_files.HashAside(id)) == false) return false;
+        _files.RemoveAside(id);
+        return true;
     }
 
     private int BringBack(string[] ids)

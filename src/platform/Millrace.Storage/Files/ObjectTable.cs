@@ -81,6 +81,21 @@ internal sealed class ObjectTable : IDisposable
     /// <summary>Checks whether any row references a content file.</summary>
     public bool HasFile(string file) => _hasFile.QueryInt64(file) == 1;
 
+    /// <summary>Returns the highest row ID, or 0 if the table is empty.</summary>
+    public long FindLastId() => Connection.QueryInt64("SELECT coalesce(max(id), 0) FROM objects");
+
+    /// <summary>Moves some of the first rows, up to an ID, to the end. Returns false if there are none.</summary>
+    public bool MoveToEnd(long lastId)
+    {
+        using var move = new Statement(
+            Connection,
+            "UPDATE objects SET id = id + $shift "
+            + "WHERE id IN (SELECT id FROM objects WHERE id <= $last ORDER BY id LIMIT 128)",
+            "$shift", "$last");
+        var firstId = Connection.QueryInt64("SELECT coalesce(min(id), 0) FROM objects");
+        return move.Run(Math.Max(FindLastId(), lastId) + 1 - firstId, lastId) > 0;
+    }
+
     /// <summary>Shrinks the file by up to 1 MiB. Returns whether another call would shrink it further.</summary>
     public bool ReleaseFreePages()
     {
