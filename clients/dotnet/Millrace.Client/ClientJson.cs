@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -17,6 +18,9 @@ namespace Millrace.Client;
 [JsonSerializable(typeof(OriginalPageDto))]
 [JsonSerializable(typeof(SignUploadDto))]
 [JsonSerializable(typeof(UploadUrl))]
+[JsonSerializable(typeof(PrepareDto))]
+[JsonSerializable(typeof(PreparationDto))]
+[JsonSerializable(typeof(JsonObject))]
 [JsonSerializable(typeof(CopyDto))]
 [JsonSerializable(typeof(SetFocalPointDto))]
 [JsonSerializable(typeof(PrefixDto))]
@@ -52,6 +56,10 @@ internal sealed record CopyDto(
 internal sealed record SetFocalPointDto(
     string Path, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] FocalPoint? FocalPoint);
 
+internal sealed record PrepareDto(string Path, IReadOnlyList<string> Prepare, bool DryRun);
+
+internal sealed record PreparationDto(int Conversions, bool Done, IReadOnlyList<PreparedSize> Prepared);
+
 internal sealed record PrefixDto(string Prefix);
 
 internal sealed record DeletionDto(int Deleted, bool More);
@@ -69,4 +77,5 @@ internal sealed record TrashDeletionDto(int Deleted, string? Next);
 
 internal sealed record SignUploadDto(
     string Path, long? ExpiresInSeconds, long? BytesMax, bool? Overwrite, bool? SingleUse,
-    IReadOnlyList<string>? Formats, long? PixelsMax, bool? RemoveLocation, string? BaseUrl);
+    IReadOnlyList<string>? Formats, long? PixelsMax, bool? RemoveLocation, string? BaseUrl, string? Webhook,
+    JsonObject? Context, IReadOnlyList<string>? Prepare);

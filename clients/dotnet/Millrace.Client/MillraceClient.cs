@@ -57,6 +57,28 @@ public sealed class MillraceClient
         };
     }
 
+    /// <summary>Describes an image, which is billed as a conversion. Needs the <c>convert</c> scope.</summary>
+    /// <param name="image">The image file.</param>
+    /// <param name="parts">The metadata options as a query string, such as <c>thumbhash=1&amp;palette=5</c>.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    public async Task<ImageInfo> InfoAsync(
+        Stream image, string? parts = null, CancellationToken cancellationToken = default)
+    {
+        var body = await ImageBody.FromAsync(image, cancellationToken).ConfigureAwait(false);
+        return await InfoAsync(() => body.CreateRequest(HttpMethod.Post, $"v1/images:info?{parts}"), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Describes a source such as <c>original:///photo.jpg</c>, which is billed as a conversion.</summary>
+    /// <param name="source">A stored original, or one of the tenant's allowed sources.</param>
+    /// <param name="parts">The metadata options as a query string, such as <c>thumbhash=1&amp;palette=5</c>.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    public Task<ImageInfo> InfoAsync(string source, string? parts = null, CancellationToken cancellationToken = default)
+    {
+        var query = QueryString.Join(QueryString.Create(("source", source)), parts);
+        return InfoAsync(() => new(HttpMethod.Get, $"v1/sources:info?{query}"), cancellationToken);
+    }
+
     /// <summary>Sends any request with the API key, and follows a redirect to another region.</summary>
     /// <remarks>
     /// A request is always retried if it had no effect, as after status 429 or a failure to connect. After other
@@ -71,6 +93,13 @@ public sealed class MillraceClient
     public Task<HttpResponseMessage> SendAsync(
         Func<HttpRequestMessage> createRequest, CancellationToken cancellationToken = default) =>
         _transport.SendAsync(createRequest, isRepeatable: false, cancellationToken);
+
+    private async Task<ImageInfo> InfoAsync(Func<HttpRequestMessage> createRequest, CancellationToken cancellationToken)
+    {
+        var metadata = await _transport.GetJsonAsync(
+            createRequest, ClientJson.Default.JsonObject, isRepeatable: true, cancellationToken).ConfigureAwait(false);
+        return new(metadata);
+    }
 
     // The connection lifetime lets a long-lived client notice DNS changes.
     internal static SocketsHttpHandler CreateHandler() =>

@@ -21,10 +21,8 @@ public sealed partial class OriginalsClient
     public async Task<Original> UploadAsync(
         string path, Stream image, UploadConditions? conditions = null, CancellationToken cancellationToken = default)
     {
-        List<string> flags = [];
-        if (conditions?.RemoveLocation == true) flags.Add("removeLocation=true");
-        if (conditions?.AllowUndecodable == true) flags.Add("allowUndecodable=true");
-        var url = GetUrl(path) + (flags.Count == 0 ? "" : "?" + string.Join('&', flags));
+        var query = FormatQuery(conditions ?? new());
+        var url = GetUrl(path) + (query.Length == 0 ? "" : "?" + query);
         return await PutAsync(_transport, url, image, conditions, cancellationToken).ConfigureAwait(false);
     }
 
@@ -32,9 +30,11 @@ public sealed partial class OriginalsClient
     public Task<UploadUrl> CreateUploadUrlAsync(
         string path, UploadUrlOptions? options = null, CancellationToken cancellationToken = default)
     {
+        var given = options ?? new();
         var body = new SignUploadDto(
-            path, (long?)options?.Lifetime?.TotalSeconds, options?.BytesMax, options?.Overwrite, options?.SingleUse,
-            options?.Formats, options?.PixelsMax, options?.RemoveLocation, options?.BaseUrl?.AbsoluteUri);
+            path, (long?)given.Lifetime?.TotalSeconds, given.BytesMax, options?.Overwrite, given.SingleUse,
+            given.Formats, given.PixelsMax, given.RemoveLocation, given.BaseUrl?.AbsoluteUri, given.Webhook,
+            given.Context, given.Prepare);
         return _transport.GetJsonAsync(
             () => ClientJson.CreatePost($"{OriginalsPath}:sign-upload", body, ClientJson.Default.SignUploadDto),
             ClientJson.Default.UploadUrl, isRepeatable: true, cancellationToken);
@@ -75,6 +75,25 @@ public sealed partial class OriginalsClient
             return request;
         }, ClientJson.Default.Original, isRepeatable: true, cancellationToken);
 
+    /// <summary>Caches the results of an original's image URLs, and returns when all are finished.</summary>
+    /// <param name="path">The path of the original.</param>
+    /// <param name="prepare">The options of up to 16 image URLs, such as <c>w:800/f:webp</c>.</param>
+    /// <param name="dryRun">Whether to only count the conversions. A result that is cached needs none.</param>
+    /// <param name="cancellationToken">Stops waiting. A repeated call uses the conversions that have started.</param>
+    public async Task<Preparation> PrepareAsync(
+        string path, IReadOnlyList<string> prepare, bool dryRun = false, CancellationToken cancellationToken = default)
+    {
+        var body = new PrepareDto(path, prepare, dryRun);
+        for (var conversions = 0; ;)
+        {
+            var step = await _transport.GetJsonAsync(
+                () => ClientJson.CreatePost($"{OriginalsPath}:prepare", body, ClientJson.Default.PrepareDto),
+                ClientJson.Default.PreparationDto, isRepeatable: true, cancellationToken).ConfigureAwait(false);
+            conversions += step.Conversions;
+            if (step.Done) return new(conversions, step.Prepared);
+        }
+    }
+
     /// <summary>Returns the original that has a path, or null if there is none.</summary>
     public async Task<Original?> FindAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -84,10 +103,17 @@ public sealed partial class OriginalsClient
     }
 
     /// <summary>Lists the originals whose paths start with a prefix, in path order. Requests pages as needed.</summary>
-    public async IAsyncEnumerable<Original> ListAsync(
-        string prefix = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<Original> ListAsync(string prefix = "", CancellationToken cancellationToken = default) =>
+        ListModifiedAsync(prefix, since: null, until: null, cancellationToken);
+
+    /// <summary>Lists the originals whose paths start with a prefix, and that were last modified in a period.</summary>
+    public async IAsyncEnumerable<Original> ListModifiedAsync(
+        string prefix, DateTimeOffset? since = null, DateTimeOffset? until = null,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await foreach (var page in GetPagesAsync(prefix, null, cancellationToken).ConfigureAwait(false))
+        var filter = QueryString.Create(
+            ("since", QueryString.FormatTime(since)), ("until", QueryString.FormatTime(until)));
+        await foreach (var page in GetPagesAsync(prefix, filter, cancellationToken).ConfigureAwait(false))
         {
             foreach (var original in page.Originals) yield return original;
         }
@@ -100,7 +126,7 @@ public sealed partial class OriginalsClient
         string folder = "", [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var prefix = folder.Length == 0 || folder.EndsWith('/') ? folder : folder + "/";
-        await foreach (var page in GetPagesAsync(prefix, "/", cancellationToken).ConfigureAwait(false))
+        await foreach (var page in GetPagesAsync(prefix, "delimiter=%2F", cancellationToken).ConfigureAwait(false))
         {
             var entries = page.Originals.Select(original => new FolderEntry(original.Path, original))
                 .Concat((page.Folders ?? []).Select(path => new FolderEntry(path, null)));
@@ -161,6 +187,13 @@ public sealed partial class OriginalsClient
         }, ClientJson.Default.Original, isRepeatable: true, cancellationToken);
     }
 
+    private static string FormatQuery(UploadConditions upload) => QueryString.Create(
+        ("removeLocation", upload.RemoveLocation ? "true" : null),
+        ("allowUndecodable", upload.AllowUndecodable ? "true" : null),
+        ("webhook", upload.Webhook),
+        ("context", upload.Context?.ToJsonString()),
+        ("prepare", upload.Prepare is { Count: > 0 } entries ? string.Join(',', entries) : null));
+
     private static async Task<Original> PutAsync(
         Transport transport, string url, Stream image, UploadConditions? conditions,
         CancellationToken cancellationToken)
@@ -208,12 +241,12 @@ public sealed partial class OriginalsClient
     private static partial Regex Sha256();
 
     private async IAsyncEnumerable<OriginalPageDto> GetPagesAsync(
-        string prefix, string? delimiter, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string prefix, string filter, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         string? cursor = null;
         do
         {
-            var page = await GetPageAsync(prefix, delimiter, PageSize, cursor, cancellationToken).ConfigureAwait(false);
+            var page = await GetPageAsync(prefix, filter, PageSize, cursor, cancellationToken).ConfigureAwait(false);
             yield return page;
             cursor = page.Next;
         }
@@ -221,10 +254,10 @@ public sealed partial class OriginalsClient
     }
 
     private Task<OriginalPageDto> GetPageAsync(
-        string prefix, string? delimiter, int limit, string? cursor, CancellationToken cancellationToken)
+        string prefix, string? filter, int limit, string? cursor, CancellationToken cancellationToken)
     {
-        var query = QueryString.Create(
-            ("prefix", prefix), ("delimiter", delimiter), ("limit", limit), ("cursor", cursor));
+        var query = QueryString.Join(
+            QueryString.Create(("prefix", prefix)), filter, QueryString.Create(("limit", limit), ("cursor", cursor)));
         return _transport.GetJsonAsync(
             () => new(HttpMethod.Get, $"{OriginalsPath}?{query}"), ClientJson.Default.OriginalPageDto,
             isRepeatable: true, cancellationToken);

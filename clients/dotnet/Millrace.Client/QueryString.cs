@@ -13,6 +13,9 @@ internal static class QueryString
     public static string Join(params string?[] queries) =>
         string.Join('&', queries.Where(query => !string.IsNullOrEmpty(query)));
 
+    public static string? FormatTime(DateTimeOffset? time) =>
+        time?.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
+
     public static string Escape(object value) =>
         Uri.EscapeDataString(Convert.ToString(value, CultureInfo.InvariantCulture)!);
 }

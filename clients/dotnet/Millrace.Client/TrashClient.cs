@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
+using static Millrace.Client.QueryString;
 
 namespace Millrace.Client;
 
@@ -90,10 +90,7 @@ public sealed class TrashClient
     }
 
     private static TrashRequestDto ToRequest(TrashFilter? filter) =>
-        new() { Prefix = filter?.Prefix, Since = Format(filter?.Since), Until = Format(filter?.Until) };
-
-    private static string? Format(DateTimeOffset? time) =>
-        time?.UtcDateTime.ToString("O", CultureInfo.InvariantCulture);
+        new() { Prefix = filter?.Prefix, Since = FormatTime(filter?.Since), Until = FormatTime(filter?.Until) };
 
     private Task<T> PostAsync<T>(
         string action, TrashRequestDto body, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
@@ -105,7 +102,7 @@ public sealed class TrashClient
         TrashFilter? filter, int limit, string? cursor, CancellationToken cancellationToken)
     {
         var query = QueryString.Create(
-            ("prefix", filter?.Prefix), ("since", Format(filter?.Since)), ("until", Format(filter?.Until)),
+            ("prefix", filter?.Prefix), ("since", FormatTime(filter?.Since)), ("until", FormatTime(filter?.Until)),
             ("limit", limit), ("cursor", cursor));
         return _transport.GetJsonAsync(
             () => new(HttpMethod.Get, $"v1/originals:trash?{query}"), ClientJson.Default.TrashPageDto,

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Millrace.Client;
 
 /// <summary>The limits of a signed upload URL.</summary>
@@ -26,4 +28,16 @@ public sealed record UploadUrlOptions
 
     /// <summary>Whether the server removes the location from the file's metadata. Default: false.</summary>
     public bool? RemoveLocation { get; init; }
+
+    /// <summary>The name of the webhook endpoint that receives the event <c>original.stored</c>.</summary>
+    public string? Webhook { get; init; }
+
+    /// <summary>An object of up to 1,024 bytes of JSON, which the event passes through.</summary>
+    public JsonObject? Context { get; init; }
+
+    /// <summary>
+    /// The options of up to 16 image URLs to cache, such as <c>w:800/f:webp</c>. The API key needs the <c>convert</c>
+    /// scope.
+    /// </summary>
+    public IReadOnlyList<string>? Prepare { get; init; }
 }

@@ -9,8 +9,8 @@ public sealed record WebhookEvent
     public required string Id { get; init; }
 
     /// <summary>
-    /// The kind of event: job.succeeded, job.partial, job.failed or job.cancelled. An endpoint that lists them also
-    /// receives budget.warning and budget.exceeded.
+    /// The kind of event: job.succeeded, job.partial, job.failed, job.cancelled or original.stored. An endpoint that
+    /// lists them also receives budget.warning and budget.exceeded.
     /// </summary>
     public required string Type { get; init; }
 

@@ -1,4 +1,5 @@
 import { MillraceError } from "./errors.js";
+import { type ImageInfo, type InfoParts, readInfo } from "./info.js";
 import { Jobs } from "./jobs.js";
 import { Originals } from "./originals.js";
 import { readBytes } from "./responses.js";
@@ -45,6 +46,20 @@ export class MillraceClient {
       etag: response.headers.get("ETag") ?? undefined,
       warnings: response.headers.get("Millrace-Warning") ?? undefined,
     };
+  }
+
+  /**
+   * Describes an image, which is billed as a conversion. The API key needs the `convert` scope.
+   *
+   * @param image An image file, or a source such as `original:///photo.jpg` or an allowed HTTPS URL.
+   */
+  async info(image: ImageBody | string, parts: InfoParts = {}, { signal }: RequestOptions = {}): Promise<ImageInfo> {
+    if (typeof image === "string") {
+      const url = `v1/sources:info?${formatQuery({ ...parts, source: image })}`;
+      return readInfo(await this.#transport.send(url, { signal }));
+    }
+    const request = { method: "POST", body: image, signal };
+    return readInfo(await this.#transport.send(`v1/images:info?${formatQuery(parts)}`, request, true));
   }
 
   /**

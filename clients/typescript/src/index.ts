@@ -2,10 +2,12 @@
 export { type ConvertedImage, MillraceClient } from "./client.js";
 export { MillraceError, type Problem } from "./errors.js";
 export { type ImageHost, ImageUrlBuilder, type ImageUrlOptions, versionOf } from "./image-urls.js";
+export type { ImageInfo, InfoParts } from "./info.js";
 export type { Job, JobRequest, JobResult, Jobs } from "./jobs.js";
-export type { CopyOptions, FolderEntry, MoveOptions, Original, Originals } from "./originals.js";
+export type { CopyOptions, FolderEntry, ListOptions, MoveOptions, Original, Originals } from "./originals.js";
 export type { FocalPoint, FocalPointOptions, UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";
 export { uploadToUrl } from "./originals.js";
+export type { Preparation, PreparedSize, PrepareOptions } from "./preparation.js";
 export type { ProgressOptions, UploadProgress } from "./progress.js";
 export type { RetryOptions } from "./retries.js";
 export type { Transform } from "./transform.js";

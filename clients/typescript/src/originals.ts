@@ -1,8 +1,9 @@
 import { MillraceError } from "./errors.js";
+import type { Preparation, PrepareOptions } from "./preparation.js";
 import { createProgressFetch, type ProgressOptions } from "./progress.js";
 import { follow, readBytes, readJson } from "./responses.js";
 import { createIdempotencyKey, type RetryOptions } from "./retries.js";
-import { escape, formatQuery } from "./text.js";
+import { escape, formatQuery, formatTime } from "./text.js";
 import { type ImageBody, type RequestOptions, Transport } from "./transport.js";
 import { Trash } from "./trash.js";
 
@@ -48,6 +49,19 @@ export interface UploadOptions extends RequestOptions {
   removeLocation?: boolean | undefined;
   /** Whether a file that the server cannot decode may replace an original. */
   allowUndecodable?: boolean | undefined;
+  /** The name of the webhook endpoint that receives the event `original.stored`. */
+  webhook?: string | undefined;
+  /** An object of up to 1,024 bytes of JSON, which the event passes through. */
+  context?: Record<string, unknown> | undefined;
+  /** The options of up to 16 image URLs to cache, such as `w:800/f:webp`. The API key needs the `convert` scope. */
+  prepare?: readonly string[] | undefined;
+}
+
+export interface ListOptions extends RequestOptions {
+  /** The earliest time of modification. */
+  since?: Date | string | undefined;
+  /** The latest time of modification. */
+  until?: Date | string | undefined;
 }
 
 export interface UploadUrlOptions extends RequestOptions {
@@ -67,6 +81,12 @@ export interface UploadUrlOptions extends RequestOptions {
   pixelsMax?: number | undefined;
   /** Whether the server removes the location from the file's metadata. Default: false. */
   removeLocation?: boolean | undefined;
+  /** The name of the webhook endpoint that receives the event `original.stored`. */
+  webhook?: string | undefined;
+  /** An object of up to 1,024 bytes of JSON, which the event passes through. */
+  context?: Record<string, unknown> | undefined;
+  /** The options of up to 16 image URLs to cache, such as `w:800/f:webp`. The API key needs the `convert` scope. */
+  prepare?: readonly string[] | undefined;
 }
 
 /** A signed URL that accepts an image as a request body, in a form or by tus, without an API key. */
@@ -122,8 +142,13 @@ export class Originals {
     if (options.ifMatch !== undefined) headers["If-Match"] = options.ifMatch;
     if (options.ifNoneMatch !== undefined) headers["If-None-Match"] = options.ifNoneMatch;
     const request = { method: "PUT", headers, body: image, signal: options.signal };
-    const flags = (["removeLocation", "allowUndecodable"] as const).filter((name) => options[name]);
-    const query = flags.map((name) => `${name}=true`).join("&");
+    const query = formatQuery({
+      removeLocation: options.removeLocation === true ? true : undefined,
+      allowUndecodable: options.allowUndecodable === true ? true : undefined,
+      webhook: options.webhook,
+      context: options.context && JSON.stringify(options.context),
+      prepare: options.prepare?.length ? options.prepare.join(",") : undefined,
+    });
     const url = getUrl(path) + (query === "" ? "" : `?${query}`);
     return readJson<Original>(await this.#transport.send(url, request, true), "source");
   }
@@ -159,6 +184,22 @@ export class Originals {
     return readJson<Original>(await this.#transport.send("v1/originals:set-focal-point", request, true), "source");
   }
 
+  /**
+   * Caches the results of an original's image URLs, and resolves when all are finished. Cached results cost nothing.
+   *
+   * @param prepare The options of up to 16 image URLs, such as `w:800/f:webp`.
+   */
+  async prepare(path: string, prepare: readonly string[], options: PrepareOptions = {}): Promise<Preparation> {
+    const { dryRun, signal } = options;
+    const request = { method: "POST", body: JSON.stringify({ path, prepare, dryRun }), signal };
+    for (let conversions = 0; ; ) {
+      const response = await this.#transport.send("v1/originals:prepare", request, true);
+      const step = await readJson<Preparation & { done: boolean }>(response, "done");
+      conversions += step.conversions;
+      if (step.done) return { conversions, prepared: step.prepared };
+    }
+  }
+
   /** Returns the original that has a path, or undefined if there is none. */
   async find(path: string, { signal }: RequestOptions = {}): Promise<Original | undefined> {
     // A path sorts before every longer path that starts with it.
@@ -167,8 +208,12 @@ export class Originals {
   }
 
   /** Lists the originals whose paths start with a prefix, in path order. Requests pages as needed. */
-  async *list(prefix = "", { signal }: RequestOptions = {}): AsyncGenerator<Original, void> {
-    for await (const page of this.#getPages({ prefix }, signal)) yield* page.originals;
+  list(prefix?: string, { signal }?: RequestOptions): AsyncGenerator<Original, void>;
+  /** Lists the originals whose paths start with a prefix, and that were last modified in a period. */
+  list(prefix: string, options: ListOptions): AsyncGenerator<Original, void>;
+  async *list(prefix = "", { signal, since, until }: ListOptions = {}): AsyncGenerator<Original, void> {
+    const query = { prefix, since: formatTime(since), until: formatTime(until) };
+    for await (const page of this.#getPages(query, signal)) yield* page.originals;
   }
 
   /** Lists the originals and folders that are directly in a folder, such as `shoes/`, in path order. */
@@ -218,7 +263,7 @@ export class Originals {
     return readJson<Original>(await this.#transport.send(`v1/originals:${action}`, request, true), "source");
   }
 
-  #getPages(query: Record<string, string>, signal?: AbortSignal): AsyncGenerator<Page, void> {
+  #getPages(query: Record<string, string | undefined>, signal?: AbortSignal): AsyncGenerator<Page, void> {
     return follow((cursor) => this.#getPage({ ...query, limit: pageSize, cursor }, signal));
   }
 

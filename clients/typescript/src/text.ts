@@ -19,6 +19,10 @@ export function formatQuery(parameters: Record<string, string | number | boolean
     .join("&");
 }
 
+export function formatTime(time: Date | string | undefined): string | undefined {
+  return time instanceof Date ? time.toISOString() : time;
+}
+
 export function toUtf8(text: string): Uint8Array<ArrayBuffer> {
   return new TextEncoder().encode(text);
 }

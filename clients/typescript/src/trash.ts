@@ -1,6 +1,6 @@
 import type { Original } from "./originals.js";
 import { follow, readJson, type Step } from "./responses.js";
-import { formatQuery } from "./text.js";
+import { formatQuery, formatTime } from "./text.js";
 import type { RequestOptions, Transport } from "./transport.js";
 
 const pageSize = 1000;
@@ -152,6 +152,5 @@ function toFields(filter: TrashFilter): Record<string, string | undefined> {
   if (typeof filter !== "object" || Object.keys(filter).some((name) => !["prefix", "since", "until"].includes(name))) {
     throw new TypeError("A filter must be an object with only the fields prefix, since and until.");
   }
-  const format = (time?: Date | string) => (time instanceof Date ? time.toISOString() : time);
-  return { prefix: filter.prefix, since: format(filter.since), until: format(filter.until) };
+  return { prefix: filter.prefix, since: formatTime(filter.since), until: formatTime(filter.until) };
 }

@@ -1,3 +1,5 @@
+import type { Original } from "./originals.js";
+import type { PreparedSize } from "./preparation.js";
 import { concat, fromBase64, toUtf8 } from "./text.js";
 
 const secretPrefix = "whsec_";
@@ -20,6 +22,22 @@ export interface WebhookEvent {
 export interface BudgetEvent extends Pick<WebhookEvent, "id" | "timestamp"> {
   type: "budget.warning" | "budget.exceeded";
   data: { id: string; tenant: string; owner: "operator" | "tenant"; conversions: number; hard: boolean; used: number };
+}
+
+/**
+ * A message about a stored upload. If an upload names the endpoint, cast the result of `verifyWebhook` to
+ * `WebhookEvent | OriginalEvent | undefined`.
+ */
+export interface OriginalEvent extends Pick<WebhookEvent, "id" | "timestamp"> {
+  type: "original.stored";
+  data: Omit<Original, "focalPoint"> & {
+    id: string;
+    format: string;
+    /** A ThumbHash in Base64. It is absent if the server cannot decode the file. */
+    thumbhash?: string;
+    context?: Record<string, unknown>;
+    prepared?: PreparedSize[];
+  };
 }
 
 /** The headers of a Fetch API request or of a Node.js request. */
