@@ -194,3 +194,32 @@ test("a mistaken argument never empties the whole trash", async (context) => {
 
   assert.equal(requests.length, 0);
 });
+
+test("info returns the displayed dimensions of a file or a source", async (context) => {
+  const stored = { format: "jpeg", mime_type: "image/jpeg", size: 3, width: 40, height: 30 };
+  const { client, requests } = script(context, [ok({ ...stored, orientation: 6 }), ok({ ...stored, orientation: 3 })]);
+
+  const infos = [await client.info(image), await client.info("original:///a b.jpg", { thumbhash: true })];
+
+  assert.deepEqual(infos.map(({ width, height }) => `${width}x${height}`), ["30x40", "40x30"]);
+  assert.equal(requests[1]?.url, `${baseUrl}/v1/sources:info?thumbhash=true&source=original%3A%2F%2F%2Fa%20b.jpg`);
+});
+
+test("an upload sends its follow-up, and a listing its period", async (context) => {
+  const { client, requests } = script(context, [ok({ source: "original:///a" }), ok({ originals: [] })]);
+
+  await client.originals.upload("a", image, { webhook: "app", context: { n: 1 }, prepare: ["pr:card", "w:8/f:png"] });
+  await client.originals.list("a", { since: new Date(0) }).next();
+
+  const [upload, listing] = requests.map((request) => Object.fromEntries(new URL(request.url).searchParams));
+  assert.deepEqual(upload, { webhook: "app", context: '{"n":1}', prepare: "pr:card,w:8/f:png" });
+  assert.deepEqual(listing, { prefix: "a", since: "1970-01-01T00:00:00.000Z", limit: "1000" });
+});
+
+test("prepare repeats its request until the sizes are done", async (context) => {
+  const prepared = [{ options: "w:8", formats: ["jpeg"] }];
+  const steps = [ok({ conversions: 1, done: false, prepared: [] }), ok({ conversions: 0, done: true, prepared })];
+  const { client } = script(context, steps);
+
+  assert.deepEqual(await client.originals.prepare("a", ["w:8"]), { conversions: 1, prepared });
+});
