@@ -5,10 +5,11 @@ namespace Millrace.Core.Tests.Buffers;
 public sealed class ImageBuffersTests
 {
     [Theory]
-    [InlineData(ImageBuffers.PooledBytesMax, false, true)]
-    [InlineData(ImageBuffers.PooledBytesMax, true, false)]
-    [InlineData(ImageBuffers.PooledBytesMax + 1, false, false)]
-    public void Array_IsRetainedOnlyIfSmallAndUntilCleared(int length, bool clears, bool isReused)
+    [InlineData(ImageBuffers.SmallBytesMax, false, true)]
+    [InlineData(ImageBuffers.SmallBytesMax, true, false)]
+    [InlineData(3_000_000, false, true)]
+    [InlineData(3_000_000, true, false)]
+    public void Array_IsRetainedUntilCleared(int length, bool clears, bool isReused)
     {
         var first = ImageBuffers.Rent(length);
 

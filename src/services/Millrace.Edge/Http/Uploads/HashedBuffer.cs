@@ -14,14 +14,13 @@ internal sealed class HashedBuffer : IDisposable
     /// <summary>The initial buffer size, unless the expected length has been reserved.</summary>
     public const int InitialBytes = 64 * 1024;
 
-    /// <summary>The maximum initial size, because a sender can declare a large length and send no data.</summary>
-    private const int PooledBytesMax = ImageBuffers.PooledBytesMax;
+    // A smaller array is not worth copying to save memory.
+    private const int TrimmedBytesMin = 1024 * 1024;
 
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly long _bytesMax;
     private readonly long _bytesExpectedMax;
     private readonly bool _hasExpectedLength;
-    private readonly bool _isReserved;
     private byte[] _array;
     private int _length;
     private bool _isAbandoned;
@@ -36,10 +35,9 @@ internal sealed class HashedBuffer : IDisposable
     {
         _bytesMax = bytesMax;
         _hasExpectedLength = bytesExpected is not null;
-        _isReserved = isReserved;
         _bytesExpectedMax = Math.Min(bytesMax, bytesExpected ?? bytesMax);
         // Allocate one extra byte, so that the final read can detect the end of the stream without growing the array.
-        var first = Math.Min(_bytesExpectedMax + 1, isReserved ? PooledBytesMax : InitialBytes);
+        var first = isReserved ? _bytesExpectedMax + 1 : Math.Min(_bytesExpectedMax + 1, InitialBytes);
         _array = ImageBuffers.Rent((int)Math.Max(first, 1));
     }
 
@@ -51,12 +49,12 @@ internal sealed class HashedBuffer : IDisposable
     /// </summary>
     public byte[] Hash() => _hash.GetHashAndReset();
 
-    /// <summary>Adds the first bytes, which must be fewer than both the expected length and a megabyte.</summary>
-    public void Start(ReadOnlySpan<byte> head)
+    /// <summary>Adds bytes within the expected length, which must have been reserved.</summary>
+    public void Append(ReadOnlySpan<byte> bytes)
     {
-        head.CopyTo(_array);
-        _hash.AppendData(head);
-        _length = head.Length;
+        bytes.CopyTo(_array.AsSpan(_length));
+        _hash.AppendData(bytes);
+        _length += bytes.Length;
     }
 
     /// <summary>Reads a stream to its end. Can be called again after a reservation was denied.</summary>
@@ -103,7 +101,7 @@ internal sealed class HashedBuffer : IDisposable
     {
         // Both arrays exist while the data is copied, so a known length is reached from at most half of it.
         var stepMax = (_hasExpectedLength ? 4L : 2L) * _array.Length;
-        var isLastStep = _isReserved || stepMax > _bytesExpectedMax;
+        var isLastStep = stepMax > _bytesExpectedMax;
         var size = isLastStep ? _bytesExpectedMax + 1 : 2L * _array.Length;
         // This happens only if a file grows while it is being read. An HTTP body never exceeds its Content-Length.
         if (size <= _array.Length)
@@ -113,10 +111,10 @@ internal sealed class HashedBuffer : IDisposable
         return null;
     }
 
-    // Shrinks a large array if more than an eighth of it is unused.
+    // Shrinks a large array if more of it is unused than the pool's rounding explains.
     private void Trim()
     {
-        if (_array.Length > PooledBytesMax && _array.Length - _length > _array.Length / 8) Resize(_length);
+        if (_array.Length > TrimmedBytesMin && _array.Length - _length > _array.Length / 4) Resize(_length);
     }
 
     private void Resize(int size)

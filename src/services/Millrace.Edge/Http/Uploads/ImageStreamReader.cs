@@ -32,7 +32,7 @@ internal static class ImageStreamReader
         var isTaken = false;
         try
         {
-            buffer.Start(head);
+            buffer.Append(head);
             var problem = await FillAsync(buffer, content, grant, cancellationToken);
             if (problem is not null) return problem;
             waiting?.Shrink(buffer.Bytes.Length);
