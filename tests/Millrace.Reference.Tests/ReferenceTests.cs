@@ -71,6 +71,17 @@ public sealed class ReferenceTests : IAsyncLifetime
     }
 
     [Fact]
+    public void OptionsDiscovery_FindsTheOptionsRecordsOfEveryAssembly()
+    {
+        var assemblies = Directory.GetFiles(AppContext.BaseDirectory, "Millrace.*.dll")
+            .Select(file => System.Reflection.Assembly.Load(Path.GetFileNameWithoutExtension(file)));
+
+        Assert.Equivalent(
+            assemblies.SelectMany(OptionsDiscovery.FindInAssembly).Select(found => found.Section),
+            OptionsDiscovery.FindAll().Select(found => found.Section), strict: true);
+    }
+
+    [Fact]
     public void CommonSettings_NameOnlyKnownSettingsAndEachOnce()
     {
         Assert.Empty(CommonSettings.Keys.Except(SettingsPage.Keys));

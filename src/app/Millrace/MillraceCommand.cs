@@ -10,7 +10,6 @@ using Millrace.Doctor;
 using Millrace.Health;
 using Millrace.Help;
 using Millrace.Hosting;
-using Millrace.Hosting.Configuration;
 using Millrace.Imgproxy;
 using Millrace.Init;
 using Millrace.Jobs;
@@ -59,13 +58,14 @@ internal static class MillraceCommand
         return isRequested ? 0 : ExitCode.Unusable;
     }
 
-    // Building all commands would take a tenth of a single server's startup time.
-    private static RootCommand CreateFor(IReadOnlyList<string> arguments)
+    // Building all commands would take longer than converting a photo, and would load code that a server never runs.
+    private static RootCommand CreateFor(IReadOnlyList<string> arguments) => arguments switch
     {
-        if (arguments is not [("serve" or "imgproxy") and var name, ..]) return Create();
-        Settings.PreloadCatalog();
-        return CreateRoot([name == "serve" ? ServeCommand.Create() : ImgproxyCommand.Create()]);
-    }
+        [ConvertCommand.Name, ..] => CreateRoot([ConvertCommand.Create()]),
+        ["serve", ..] => CreateRoot([ServeCommand.Create()]),
+        ["imgproxy", ..] => CreateRoot([ImgproxyCommand.Create()]),
+        _ => Create(),
+    };
 
     private static RootCommand CreateRoot(IEnumerable<Command> commands)
     {

@@ -1,8 +1,8 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using System.Reflection;
-using Millrace.Billing.Archive;
 using Millrace.Imaging.Text;
 using Millrace.Storage.Files;
 using Millrace.Storage.S3;
@@ -11,19 +11,21 @@ namespace Millrace.Hosting.Configuration;
 
 /// <summary>
 /// The catalog of all settings of all roles, derived from the options classes. Roles can share one settings file, so
-/// each role must also recognize the settings of the others.
+/// each role must also recognize the settings of the others. Each top-level section is described on its first use.
 /// </summary>
 internal static class KnownSettings
 {
     /// <summary>The placeholder for a list index in a key.</summary>
     public const string IndexPlaceholder = "#";
 
+    private const string ArchiveRoot = "Archive";
+
     // The archive and the shared originals have their own stores, which use the same options records as the main one.
-    private static readonly (string Section, Type Options)[] Sections =
+    private static readonly OptionsSection[] FurtherStores =
     [
-        .. OptionsDiscovery.FindAll(),
-        ("Archive:Store:Files", typeof(FileObjectStoreOptions)), ("Archive:Store:S3", typeof(S3ObjectStoreOptions)),
-        ("Storage:Originals:S3", typeof(S3ObjectStoreOptions)),
+        new("Archive:Store:Files", typeof(FileObjectStoreOptions)),
+        new("Archive:Store:S3", typeof(S3ObjectStoreOptions)),
+        new("Storage:Originals:S3", typeof(S3ObjectStoreOptions)),
     ];
 
     // Settings that are read directly, because they determine which options classes are registered.
@@ -34,37 +36,56 @@ internal static class KnownSettings
         new("Billing:PlanFile", typeof(string), null, []),
     ];
 
-    private static readonly Dictionary<string, KnownSetting> ByKey = Sections
-        .SelectMany(section => Describe(section.Section, section.Options)).Concat(Standalone)
-        .ToDictionary(setting => setting.Key, StringComparer.OrdinalIgnoreCase);
+    private static readonly ConcurrentDictionary<string, Dictionary<string, KnownSetting>> ByRoot =
+        new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The sections whose options records have rules besides the attributes of their properties.</summary>
-    public static IEnumerable<(string Section, Type Options)> SectionsWithRules =>
-        Sections.Where(section => section.Options.IsAssignableTo(typeof(IValidatableObject)));
+    public static IEnumerable<OptionsSection> SectionsWithRules => OptionsDiscovery.Roots.SelectMany(FindSections)
+        .Where(section => section.Options.IsAssignableTo(typeof(IValidatableObject)));
 
     /// <summary>All known settings, sorted by key.</summary>
-    public static IReadOnlyList<KnownSetting> All { get; } =
-        [.. ByKey.Values.OrderBy(setting => setting.Key, StringComparer.Ordinal)];
+    public static IReadOnlyList<KnownSetting> All => field ??=
+    [
+        .. OptionsDiscovery.Roots.SelectMany(root => GetRelated(root).Values)
+            .OrderBy(setting => setting.Key, StringComparer.Ordinal),
+    ];
+
+    private static IEnumerable<string> AllKeys => All.Select(setting => setting.Key);
 
     /// <summary>Returns the setting for a key, or null if the key is unknown.</summary>
-    public static KnownSetting? Find(string key) => ByKey.GetValueOrDefault(NormalizeKey(key));
+    public static KnownSetting? Find(string key) => GetRelated(key).GetValueOrDefault(NormalizeKey(key));
 
     /// <summary>
     /// Determines whether a key starts with a Millrace section name, even if the rest of the key is misspelled.
     /// </summary>
     public static bool IsInKnownSection(string key) =>
-        key.Contains(':', StringComparison.Ordinal) && IsSection(key.Split(':')[0]);
+        key.Contains(':', StringComparison.Ordinal) && IsSection(OptionsDiscovery.GetRoot(key));
 
     /// <summary>Determines whether a key is a section that contains known settings.</summary>
     public static bool IsSection(string key)
     {
         var begin = NormalizeKey(key) + ":";
-        return ByKey.Keys.Any(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase));
+        return GetRelated(key).Keys.Any(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase));
     }
 
     /// <summary>Returns the known key that is most similar to a misspelled key, or null if none is similar.</summary>
     public static string? FindNearest(string wrong) =>
-        CorrectSegments(wrong.Split(':')) ?? NearestName.Find(wrong, ByKey.Keys);
+        CorrectSegments(wrong.Split(':')) ?? NearestName.Find(wrong, AllKeys);
+
+    // Returns the settings whose keys have the same first segment as the given one.
+    private static Dictionary<string, KnownSetting> GetRelated(string key)
+    {
+        var root = OptionsDiscovery.GetRoot(key);
+        return OptionsDiscovery.Roots.Contains(root) ? ByRoot.GetOrAdd(root, DescribeRoot) : [];
+    }
+
+    private static IEnumerable<OptionsSection> FindSections(string root) =>
+        OptionsDiscovery.Find(root).Concat(FurtherStores.Where(store => OptionsDiscovery.IsUnder(store.Section, root)));
+
+    private static Dictionary<string, KnownSetting> DescribeRoot(string root) => FindSections(root)
+        .SelectMany(section => Describe(section.Section, section.Options))
+        .Concat(Standalone.Where(setting => OptionsDiscovery.IsUnder(setting.Key, root)))
+        .ToDictionary(setting => setting.Key, StringComparer.OrdinalIgnoreCase);
 
     // Corrects each segment separately, so that a long common prefix does not dominate the similarity score.
     private static string? CorrectSegments(IEnumerable<string> wrong)
@@ -83,7 +104,7 @@ internal static class KnownSettings
     private static HashSet<string> GetChildNames(string key)
     {
         var begin = key.Length == 0 ? "" : NormalizeKey(key) + ":";
-        return [.. ByKey.Keys.Where(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase))
+        return [.. AllKeys.Where(known => known.StartsWith(begin, StringComparison.OrdinalIgnoreCase))
             .Select(known => known[begin.Length..].Split(':')[0])];
     }
 
@@ -104,7 +125,9 @@ internal static class KnownSettings
 
         // Only processes that archive usage read the Archive sections, although those sections use the same options
         // classes as the main store.
-        var reader = section.StartsWith("Archive:", StringComparison.Ordinal) ? typeof(ArchiveOptions) : options;
+        var reader = OptionsDiscovery.IsUnder(section, ArchiveRoot)
+            ? OptionsDiscovery.Find(ArchiveRoot).Single(found => found.Section == ArchiveRoot).Options
+            : options;
         return options.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(property => property.SetMethod is { IsPublic: true })
             .SelectMany(property => Describe($"{section}:{property.Name}", property, property.GetValue(defaults)))

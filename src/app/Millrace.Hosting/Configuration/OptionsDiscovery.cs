@@ -13,23 +13,52 @@ internal static class OptionsDiscovery
 {
     private const string AssemblyPrefix = "Millrace.";
 
-    public static IEnumerable<(string Section, Type Options)> FindAll() =>
-        from assembly in FindAssemblies(typeof(OptionsDiscovery).Assembly, [])
+    // With this index, a process loads an assembly only if it runs that code or has been given one of its settings.
+    private static readonly Dictionary<string, string[]> ProjectsByRoot = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["Archive"] = ["Billing"],
+        ["Billing"] = ["Billing"],
+        ["Edge"] = ["Edge"],
+        ["Identity"] = ["Identity"],
+        ["Ledger"] = ["Ledger"],
+        ["Limits"] = ["Imaging"],
+        ["Management"] = ["Hosting", "Management"],
+        ["Metering"] = ["Metering"],
+        ["Outbound"] = ["Outbound"],
+        ["Pictures"] = ["Edge", "Hosting", "Storage"],
+        ["Proxies"] = ["Hosting"],
+        ["Queue"] = ["Queue"],
+        ["Service"] = ["Hosting"],
+        ["Storage"] = ["Hosting", "Storage"],
+        ["Telemetry"] = ["Edge"],
+        ["WebConsole"] = ["WebConsole"],
+        ["Webhooks"] = ["Core", "Webhooks"],
+        ["Worker"] = ["Worker"],
+    };
+
+    /// <summary>The names with which the key of a setting can begin. They are not case-sensitive.</summary>
+    public static ICollection<string> Roots => ProjectsByRoot.Keys;
+
+    /// <summary>Returns the first segment of a key.</summary>
+    public static string GetRoot(string key) => key.Split(':')[0];
+
+    public static bool IsUnder(string key, string root) =>
+        GetRoot(key).Equals(root, StringComparison.OrdinalIgnoreCase);
+
+    public static IEnumerable<OptionsSection> FindAll() => Roots.SelectMany(Find);
+
+    /// <summary>Finds the options records whose sections begin with one of <see cref="Roots"/>.</summary>
+    public static IEnumerable<OptionsSection> Find(string root) =>
+        from project in ProjectsByRoot[root]
+        from found in FindInAssembly(Assembly.Load(AssemblyPrefix + project))
+        where IsUnder(found.Section, root)
+        select found;
+
+    public static IEnumerable<OptionsSection> FindInAssembly(Assembly assembly) =>
         from type in FindCandidates(assembly)
         let section = SettingsRegistration.FindSection(type)
         where section is not null
-        select (section, type);
-
-    private static HashSet<Assembly> FindAssemblies(Assembly assembly, HashSet<Assembly> found)
-    {
-        if (!found.Add(assembly)) return found;
-        foreach (var reference in assembly.GetReferencedAssemblies())
-        {
-            if (reference.Name!.StartsWith(AssemblyPrefix, StringComparison.Ordinal))
-                FindAssemblies(Assembly.Load(reference), found);
-        }
-        return found;
-    }
+        select new OptionsSection(section, type);
 
     // Scans the assembly metadata directly, because Assembly.GetTypes would load the database and storage libraries in
     // every role.
@@ -48,3 +77,6 @@ internal static class OptionsDiscovery
         return types;
     }
 }
+
+/// <summary>A configuration section and the options record that describes it.</summary>
+internal sealed record OptionsSection(string Section, Type Options);

@@ -44,9 +44,6 @@ internal static class Settings
         }
     }
 
-    /// <summary>Builds the catalog of settings on another thread. Its first use reports any failure.</summary>
-    public static void PreloadCatalog() => _ = Task.Run(() => KnownSettings.All);
-
     /// <summary>Gives <c>--urls</c> precedence over <c>Kestrel:Endpoints</c> in every later builder.</summary>
     public static void PreferListenUrls() =>
         Environment.SetEnvironmentVariable("ASPNETCORE_" + WebHostDefaults.PreferHostingUrlsKey, "true");

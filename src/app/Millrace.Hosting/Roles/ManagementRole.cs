@@ -3,6 +3,7 @@ using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Configuration;
 using Millrace.Management;
 using Millrace.Management.Operators;
+using Millrace.Management.Store;
 
 namespace Millrace.Hosting.Roles;
 
@@ -17,6 +18,8 @@ internal static class ManagementRole
         string[] settings = arguments.SettingsFile is { } file ? [file.FullName] : [];
         var builder = ManagementHost.Compose(arguments.Urls, settings, arguments.Overrides, arguments.JsonLog);
         if (resetToken) return await ResetAsync(builder, cancellationToken);
+        builder.Services.AddSingleton<DatabaseWaitObserver>(
+            provider => provider.GetRequiredService<SystemdNotifier>().NotifyWaiting);
         ResponseCountStore.Add(builder, ServiceDefinition.Management);
         var first = FirstToken.GetFile(builder.Configuration);
         builder.Services.AddOwnerBootstrap();

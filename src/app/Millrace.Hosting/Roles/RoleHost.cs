@@ -1,8 +1,10 @@
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Millrace.Core.Usage;
+using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Certificates;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Logging;
@@ -10,7 +12,6 @@ using Millrace.Hosting.Secrets;
 using Millrace.Management.Store;
 using Millrace.Worker.Kernels;
 using Millrace.Worker.Pool;
-using OpenTelemetry.Metrics;
 
 namespace Millrace.Hosting.Roles;
 
@@ -35,15 +36,14 @@ internal static partial class RoleHost
         CertificateMetrics.Add(builder);
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures) return Fail([.. failures]);
         using var supervisor = new SystemdNotifier(TimeProvider.System);
-        builder.Services.AddSingleton<DatabaseWaitObserver>(supervisor.NotifyWaiting);
+        builder.Services.AddSingleton(supervisor);
         await using var app = builder.Build();
         ReadableSecrets.Warn(app.Logger, builder.Configuration.AsEnumerable());
         var given = ConfiguredSetting.Read(builder.Configuration);
         foreach (var file in Settings.FindImplicitFiles(builder.Configuration)) LogImplicitFile(app.Logger, file);
         OverriddenSettings.Warn(app.Logger, given);
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
-        // Create the meter provider first. Counters record an initial 0 on creation, which a later listener would miss.
-        app.Services.GetService<MeterProvider>();
+        app.Services.StartCollectingMetrics();
         CertificateMetrics.Observe(app.Services);
         app.Services.GetService<KernelPool>()?.BeginStart();
         Proxies.Use(app);
@@ -77,9 +77,7 @@ internal static partial class RoleHost
         {
             return Fail([.. exception.Failures]);
         }
-        catch (Exception exception) when (exception is KernelStartException or IOException
-            or UnauthorizedAccessException or InvalidDataException or ManagementStoreException
-            or UsageLedgerException or SocketException)
+        catch (Exception exception) when (CanOperatorFix(exception))
         {
             return Fail(exception.Message);
         }
@@ -95,6 +93,12 @@ internal static partial class RoleHost
     /// <summary>Returns the listen URLs with their actual ports, public URLs first.</summary>
     public static IReadOnlyCollection<string> GetListenUrls(WebApplication app) =>
         [.. app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses];
+
+    // A method loads the assemblies of all types that it names, and most roles do not need the management service.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool CanOperatorFix(Exception exception) =>
+        exception is KernelStartException or IOException or UnauthorizedAccessException or InvalidDataException
+            or ManagementStoreException or UsageLedgerException or SocketException;
 
     private static async Task StartAsync(WebApplication app, CancellationToken cancellationToken)
     {

@@ -61,7 +61,10 @@ internal static partial class ImgproxyServer
         builder.Services.AddEdgeWithoutApi(provider => provider.GetRequiredService<KernelPool>().Concurrency);
         builder.Services.AddEdgeDispatch();
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
-        builder.Services.AddMillraceTelemetry(builder.Configuration, "imgproxy");
+
+        // The main listener serves no metrics, so nothing else could read them.
+        if (TelemetryComposition.HasOwnDestination(builder.Configuration))
+            builder.Services.AddMillraceTelemetry(builder.Configuration, "imgproxy");
     }
 
     private static void Map(

@@ -48,7 +48,8 @@ public static class TelemetryComposition
         this IServiceCollection services, IConfiguration configuration, string role = "edge")
     {
         services.AddTelemetryOptions();
-        services.AddHostedService<MetricsServer>();
+        services.AddSingleton<MetricsServer>();
+        services.AddHostedService(provider => provider.GetRequiredService<MetricsServer>());
         var telemetry = services.AddOpenTelemetry()
             .ConfigureResource(resource => resource
                 .AddService("millrace-" + role, "millrace", GetVersion(typeof(TelemetryComposition).Assembly))
@@ -59,8 +60,8 @@ public static class TelemetryComposition
                 .AddAspNetCoreInstrumentation()
                 .AddRuntimeInstrumentation()
                 .AddPrometheusExporter());
+        if (!ExportsOtlp(configuration)) return services;
         var (traces, logs) = (IsSet(configuration, TracesEndpoint), IsSet(configuration, LogsEndpoint));
-        if (!traces && !logs && !IsSet(configuration, MetricsEndpoint)) return services;
         if (traces) telemetry.WithTracing(tracing => tracing.AddSource(MillraceSources).AddAspNetCoreInstrumentation());
         // The exporter handles all signals and would otherwise send logs to its default endpoint.
         if (!logs)
@@ -72,6 +73,19 @@ public static class TelemetryComposition
         telemetry.UseOtlpExporter();
         return services;
     }
+
+    /// <summary>Returns whether a dedicated metrics listener or an OTLP endpoint is configured.</summary>
+    public static bool HasOwnDestination(IConfiguration configuration) => ExportsOtlp(configuration)
+        || !string.IsNullOrEmpty(configuration[$"{TelemetryOptions.Section}:{nameof(TelemetryOptions.MetricsUrls)}"]);
+
+    /// <summary>
+    /// Creates the meter provider, if telemetry is registered. Call this before creating other services, because
+    /// counters record an initial 0 on creation, which a later listener would miss.
+    /// </summary>
+    public static void StartCollectingMetrics(this IServiceProvider services) => services.GetService<MetricsServer>();
+
+    private static bool ExportsOtlp(IConfiguration configuration) => IsSet(configuration, TracesEndpoint)
+        || IsSet(configuration, LogsEndpoint) || IsSet(configuration, MetricsEndpoint);
 
     // The default buckets assume milliseconds, so every duration below 5 s would fall into the first bucket.
     private static ExplicitBucketHistogramConfiguration? GetBuckets(Instrument instrument) =>
