@@ -71,6 +71,9 @@ public sealed record ImageUrl
     /// <summary>Whether browsers should download the image instead of displaying it.</summary>
     public bool IsAttachment { get; init; }
 
+    /// <summary>Whether only the client may cache the response, and no CDN or proxy.</summary>
+    [JsonIgnore] public bool IsPrivate { get; init; }
+
     /// <summary>The time after which the URL returns 404, or null if the URL does not expire.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 

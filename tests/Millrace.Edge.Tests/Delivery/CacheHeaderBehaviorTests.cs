@@ -59,6 +59,24 @@ public sealed class CacheHeaderBehaviorTests
     }
 
     [Theory]
+    [InlineData("false")]
+    [InlineData("true")]
+    public async Task Get_WithPrivateOption_IsCachedOnlyByTheEdgeAndTheClient(string passes)
+    {
+        await using var edge = await StartAsync(("Pictures:PassCacheControl", passes));
+        var source = edge.Origin.Put("a.png", OriginFile.Image(1, "public, max-age=60, s-maxage=600"));
+        var url = SignedUrl("w:20/private:1", source);
+
+        var full = await edge.GetAsync(url);
+        var conditional = await edge.GetAsync(url, ("If-None-Match", full.Header("ETag")));
+        var shared = await edge.GetAsync(SignedUrl("w:20", source));
+
+        Assert.Equal((200, 304), (full.Status, conditional.Status));
+        Assert.All([full, conditional], reply => Assert.Equal("max-age=60, private", $"{reply.CacheControl}"));
+        Assert.Equal((true, "Millrace; hit"), (shared.CacheControl.Public, shared.Header("Cache-Status")));
+    }
+
+    [Theory]
     [InlineData("max-age=3600, s-maxage=7200", 100, 100)]
     [InlineData("max-age=30, s-maxage=7200", 30, 100)]
     [InlineData("max-age=3600, s-maxage=30", 100, 30)]

@@ -36,6 +36,21 @@ public sealed class ImageUrlWatermarkTests
     }
 
     [Fact]
+    public async Task Get_WithCaption_KeepsTheLogoAndEscapesTheText()
+    {
+        await using var server = await ImageUrlServer.StartAsync(
+            Converters.Echo, ("Pictures:Watermark:Data", System.Convert.ToBase64String(Mark)));
+
+        using var answer = await server.GetAsync($"/unsafe/wm:1/cap:{Base64("A & <b>")}:0.5:20:fff:we{Photo}");
+
+        var transform = Uri.UnescapeDataString(await answer.TextAsync());
+        Assert.Contains($"watermark=sha256:{Hash(Mark)}", transform, StringComparison.Ordinal);
+        Assert.Contains(
+            "watermark2=text:<span size='20480' color='#ffffff'>A &amp; &#60;b></span>&watermark2-gravity=west"
+            + "&watermark2-wrap=50%", transform, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Get_WhenNoWatermarkIsConfigured_RejectsTheOption()
     {
         await using var server = await ImageUrlServer.StartAsync();

@@ -76,6 +76,7 @@ public sealed class TransformErrorTests
     [InlineData("watermark-tiles", "-1,0", "10")]
     [InlineData("watermark-rotate", "360", "45.5")]
     [InlineData("watermark-shadow", "0.1", "101")]
+    [InlineData("watermark-wrap", "-1", "1001%", "65536")]
     [InlineData("watermark-gravity", "smart", "0.5,0.5")]
     [InlineData("watermark-opacity", "0", "101")]
     [InlineData("watermark-scale", "0", "101", "50%")]

@@ -11,7 +11,7 @@ internal static class TransformExamples
         "", "width=10&height=10", "width=10&height=10&extend=true", "crop=5,5", "trim=10",
         "width=10&height=10&fit=cover&crop=5,5&extend=true", "watermark=upload",
         "watermark=upload&watermark-gravity=south-east", "width=10&height=10&fit=cover&gravity=face",
-        "rotate=10&watermark=upload&watermark3=text:a&watermark3-rotate=5",
+        "rotate=10&watermark=upload&watermark3=text:a&watermark3-rotate=5", "watermark=text:a",
     ];
 
     /// <summary>Each parameter's example and choices, in every context in which they are valid.</summary>

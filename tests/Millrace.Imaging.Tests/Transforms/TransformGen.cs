@@ -106,6 +106,7 @@ internal static class TransformGen
         ["watermark-repeat"] = Gen.OneOf("none", "horizontal", "vertical", "both"),
         ["watermark-rotate"] = Integer(0, 359),
         ["watermark-shadow"] = Gen.OneOf("0", "0.3", "2.50"),
+        ["watermark-wrap"] = Gen.OneOf("0", "0%25", "300", "12.5%25"),
         ["format"] = Gen.OneOf("jpeg", "jpg", "png", "webp", "avif", "gif", "tiff", "tif", "bmp", "ico", "auto"),
         ["or-format"] = Gen.OneOf("jpeg", "webp,png", "png,jpg,avif,webp"),
         ["or-source"] = Gen.OneOf("true", "false"),

@@ -5,7 +5,7 @@ namespace Millrace.Imaging.Tests.Transforms;
 public sealed class TransformParametersTests
 {
     /// <summary>Parameters that some other parameters require in order to have an effect.</summary>
-    private const string Prerequisites = "width=10&height=10&watermark=upload&watermark-gravity=south-east&fit=cover"
+    private const string Prerequisites = "width=10&height=10&watermark=text:a&watermark-gravity=south-east&fit=cover"
         + "&crop=5,5&extend=true&trim=10";
 
     [Fact]

@@ -205,6 +205,22 @@ public sealed class WatermarkTests(Kernels kernels)
     }
 
     [Theory]
+    [InlineData("one two three four five", "north-west", 0)]
+    [InlineData("onetwothreefourfive", "north-west", 0)]
+    [InlineData("one two three four five", "north-east", 40)]
+    [Trait("Suite", "engines")]
+    public async Task Text_WithWrap_StaysWithinTheWidth(string text, string gravity, int left)
+    {
+        var found = await kernels.RasterAsync(
+            Canvas, $"watermark=text:{Uri.EscapeDataString(text)}&watermark-wrap=60%25&watermark-gravity={gravity}");
+
+        var ink = Enumerable.Range(0, found.Width * found.Height)
+            .Select(i => (X: i % found.Width, Y: i / found.Width)).Where(at => found[at.X, at.Y].Red < 60).ToList();
+        Assert.All(ink, at => Assert.InRange(at.X, left, left + 60));
+        Assert.True(ink.Max(at => at.Y) > 32, "The text has fewer than three lines.");
+    }
+
+    [Theory]
     [InlineData("text:<b>open")]
     [InlineData("text:Anna & Bob")]
     [InlineData("text:<span size='999999'>WWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWW</span>")]

@@ -134,6 +134,7 @@ internal static class TransformExamples
         ["watermark-repeat"] = [new("width=240&watermark=upload&watermark-repeat=horizontal")],
         ["watermark-rotate"] = [new("width=240&watermark=upload&watermark-rotate=45")],
         ["watermark-shadow"] = [new("width=240&watermark=upload&watermark-shadow=4")],
+        ["watermark-wrap"] = [new("width=240&watermark=text:Two%20parrots%20on%20a%20branch&watermark-wrap=50%25")],
         ["format"] = [new("width=240&format=jpeg")],
         ["quality"] = [new("width=240&quality=5")],
         ["max-bytes"] = [new("width=240&max-bytes=2500")],

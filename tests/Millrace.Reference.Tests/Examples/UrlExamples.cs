@@ -93,6 +93,12 @@ internal static class UrlExamples
         ["watermark_size"] = [new("w:240/wm:1/wms:150:0")],
         ["watermark_rotate"] = [new("w:240/wm:1/wmr:45")],
         ["watermark_shadow"] = [new("w:240/wm:1/wmsh:4")],
+        ["caption"] =
+        [
+            new(
+                "w:240/wm:1:noea/cap:VHdvIHBhcnJvdHMgb24gYSBicmFuY2g:0.7:24:fff:sowe:8:8",
+                "The first argument encodes `Two parrots on a branch`."),
+        ],
         ["quality"] = [new("w:240/q:5")],
         ["format_quality"] = [new("w:240/fq:jpeg:8:webp:80/f:jpg")],
         ["max_bytes"] = [new("w:240/mb:2500")],
@@ -129,6 +135,7 @@ internal static class UrlExamples
         ["expires"] = "exp:1893456000",
         ["filename"] = "fn:parrots",
         ["return_attachment"] = "att:1",
+        ["private"] = "private:1",
         ["bypass_cache"] = "bc:1",
         ["cache_tags"] = "ct:product-17:summer",
         ["hashsum"] = "hs:md5:9e107d9d372bb6826bd81d3542a419d6",

@@ -201,6 +201,9 @@ public sealed class ImageUrlReaderTests
     [InlineData("/s/wmt:AAA/plain/https://a/b", "wmt", "AAA")]
     [InlineData("/s/wms:x/plain/https://a/b", "wms", "x")]
     [InlineData("/s/wmr:45.5/plain/https://a/b", "wmr", "45.5")]
+    [InlineData("/s/cap:YQ:0/plain/https://a/b", "cap", "YQ:0")]
+    [InlineData("/s/cap:YQ:300:901/plain/https://a/b", "cap", "YQ:300:901")]
+    [InlineData("/s/cap:YQ:300:20:fff:sm/plain/https://a/b", "cap", "YQ:300:20:fff:sm")]
     [InlineData("/s/wmsh:-1/plain/https://a/b", "wmsh", "-1")]
     [InlineData("/s/hs:sha256:ab/plain/https://a/b", "hs", "sha256:ab")]
     public void Read_WithInvalidPart_ReportsOptionAndValue(string target, string option, string value)

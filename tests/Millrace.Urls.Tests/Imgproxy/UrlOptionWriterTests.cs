@@ -41,7 +41,8 @@ public sealed class UrlOptionWriterTests
 
         Assert.Equal(
             "corners effort extend face-zoom fill fit frames hue invert lossless on-damage or-format or-source "
-            + "palette rgb subsampling trim-margin watermark-gravity watermark-repeat watermark2 watermark2-rotate",
+            + "palette rgb subsampling trim-margin watermark-gravity watermark-repeat watermark-wrap watermark2 "
+            + "watermark2-rotate",
             string.Join(" ", unsupported.Distinct().Order(StringComparer.Ordinal)));
     }
 

@@ -72,6 +72,8 @@ internal static class TransformConflicts
         WatermarkRule("watermark-repeat", w => w.Repeat != Axes.None),
         WatermarkRule("watermark-rotate", w => w.Rotate != 0),
         WatermarkRule("watermark-shadow", w => w.Shadow != 0),
+        new("watermark-wrap", "watermark-wrap only together with watermark=text:TEXT",
+            d => d.Watermark is { Wrap.Value: > 0, IsText: false }),
         new("watermark-size", "watermark-size only when neither watermark-scale nor watermark-margin is set",
             d => d.Watermark is { Size: not null } and not { ScalePercent: 0, Margin: 0 }),
         new("watermark-repeat", "either watermark-repeat or watermark-tiles, but not both",

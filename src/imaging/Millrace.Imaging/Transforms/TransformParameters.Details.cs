@@ -147,6 +147,11 @@ public static partial class TransformParameters
             + "blur in pixels.",
             "0", "3", SetWatermark<decimal>((w, v) => w with { Shadow = v }),
             t => TransformSerializer.NumberUnlessZero(t.Watermark?.Shadow ?? 0)),
+        Create("watermark-wrap", WatermarkValues.Wrap,
+            "Breaks a text into lines of at most this width, and aligns them to the side of watermark-gravity. Like "
+            + "the size of the text, the width is not multiplied by dpr.",
+            "0 (no wrapping)", "80%", SetWatermark<Extent>((w, v) => w with { Wrap = v }),
+            t => WatermarkValues.Format(t.Watermark?.Wrap ?? default)),
     ];
 
     private static TransformParameter[] CreateEncoderParameters() =>

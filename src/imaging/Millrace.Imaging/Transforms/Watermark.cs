@@ -63,6 +63,12 @@ public sealed record Watermark(string Source)
     /// The sigma of a black shadow behind the watermark, from 0.3 to 100 pixels. Default: 0 (no shadow).
     /// </summary>
     public decimal Shadow { get; init; }
+
+    /// <summary>
+    /// The width at which a text wraps before it is scaled, in pixels or as a percentage of the output width. Default:
+    /// 0 (no wrapping).
+    /// </summary>
+    public Extent Wrap { get; init; }
 }
 
 /// <summary>

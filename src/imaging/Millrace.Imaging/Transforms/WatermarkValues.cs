@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Millrace.Imaging.Transforms;
 
-/// <summary>Parses and formats the watermark source, size and gap values.</summary>
+/// <summary>Parses and formats the watermark source, size, gap and wrap values.</summary>
 internal static class WatermarkValues
 {
     private const string Own = "own";
@@ -22,6 +22,11 @@ internal static class WatermarkValues
     public static ParameterValue<WatermarkGaps> Gaps { get; } = new(
         "X,Y, where each value is a number of pixels (0 to 65535) or a percentage of the output size (0.01% to "
         + $"1000%), optionally followed by '{Chessboard}' to leave out every second tile", ReadGaps);
+
+    public static ParameterValue<Extent> Wrap { get; } = new(
+        "a number of pixels (1 to 65535), a percentage of the output width (0.01% to 1000%), or 0", Read);
+
+    public static string? Format(Extent wrap) => wrap.Value == 0 ? null : TransformSerializer.Length(wrap);
 
     public static string? Format(WatermarkSize? size) => size switch
     {

@@ -30,9 +30,16 @@ internal static partial class Fonts
     /// <exception cref="VipsException">
     /// The markup is invalid, the text is too large, or no fonts are installed.
     /// </exception>
-    public static Image Render(string markup, double scale = 1) => InstalledFonts.Fingerprint is not null
-        ? Image.Text(ScaleSpacing(markup, scale), font: Sans, dpi: (int)Math.Ceiling(Dpi * scale), rgba: true)
-        : throw new VipsException("No fonts are installed.");
+    public static Image Render(string markup, TextBox? box, double scale = 1)
+    {
+        if (InstalledFonts.Fingerprint is null) throw new VipsException("No fonts are installed.");
+        var text = ScaleSpacing(markup, scale);
+        var dpi = (int)Math.Ceiling(Dpi * scale);
+        if (box is null) return Image.Text(text, font: Sans, dpi: dpi, rgba: true);
+        var width = (int)Math.Min((double)box.Width * dpi / Dpi, SideMax);
+        return Image.Text(
+            text, font: Sans, dpi: dpi, rgba: true, width: width, align: box.Align, wrap: Enums.TextWrap.WordChar);
+    }
 
     /// <summary>
     /// Returns the scale at which to render text that is then resized to a target width. The rendered width is not
@@ -57,3 +64,6 @@ internal static partial class Fonts
     [GeneratedRegex("""(?<=<span[^<>]* letter_spacing=["'])-?[0-9]{1,6}""")]
     private static partial Regex LetterSpacing();
 }
+
+/// <summary>The width in which a text wraps, in pixels at a scale of 1, and the alignment of its lines.</summary>
+internal sealed record TextBox(int Width, Enums.Align Align);

@@ -87,15 +87,29 @@ internal static class WatermarkLayer
     private static WorkingImage RenderText(WorkingImage picture, Watermark watermark)
     {
         var markup = watermark.Source[Watermark.Text.Length..];
-        var overlay = new WorkingImage(Fonts.Render(markup), frames: 1);
+        var box = GetTextBox(picture, watermark);
+        var overlay = new WorkingImage(Fonts.Render(markup, box), frames: 1);
         var (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
         if (width > overlay.Width)
         {
-            overlay.Apply(small => Fonts.Render(markup, Fonts.GetScale(small.Width, small.Height, width)));
+            overlay.Apply(small => Fonts.Render(markup, box, Fonts.GetScale(small.Width, small.Height, width)));
             (width, height) = GetSize(picture, watermark, overlay.Width, overlay.Height);
         }
         overlay.Apply(image => Resampling.Resize(image, width, height));
         return overlay;
+    }
+
+    private static TextBox? GetTextBox(WorkingImage picture, Watermark watermark)
+    {
+        if (watermark.Wrap.Value == 0) return null;
+        var width = WatermarkLayout.ToPixels(watermark.Wrap, picture.Width, density: 1);
+        var align = watermark.Gravity.X switch
+        {
+            0 => Enums.Align.Low,
+            Geometry.FullScale => Enums.Align.High,
+            _ => Enums.Align.Centre,
+        };
+        return new(Math.Max(1, width), align);
     }
 
     private static WorkingImage RenderVector(WorkingImage picture, Watermark watermark, VectorRenderer source)

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Primitives;
 using Millrace.Urls.Signing;
 
@@ -53,6 +54,8 @@ public static class ImageUrlReader
         if (draft.Format == ImageFormat.Svg && EditsContent(draft)) draft.Format = null;
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);
+        if (draft.Caption is not null && url.Transform.GetWatermarks().Count() > Watermark.CountMax)
+            return Reject(Caption.Name, "", $"at most {Watermark.CountMax} watermarks, including the caption");
         return url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) };
     }
 
@@ -96,6 +99,7 @@ public static class ImageUrlReader
             Qualities = draft.Qualities ?? ImageUrl.NoQualities,
             FileName = draft.FileName,
             IsAttachment = draft.IsAttachment,
+            IsPrivate = draft.IsPrivate,
             ExpiresAt = draft.ExpiresAt,
             IsRaw = draft.IsRaw,
             BypassesCache = draft.BypassesCache,

@@ -154,8 +154,9 @@ internal struct OptionReader(ImageUrlRules rules, OptionLookup catalogue)
         if (transform.Watermark is { } mark)
         {
             // An image URL uploads no file, so its only image watermark is the server's or that of watermark_url.
-            if (transform.HasImageWatermark() && mark is not { Source: Watermark.Upload, Next: null })
-                return new("watermark", mark.Source, "text watermarks, or 'upload' as the only watermark");
+            var others = transform.GetWatermarks().Skip(mark.Source == Watermark.Upload ? 1 : 0);
+            if (others.FirstOrDefault(other => !other.IsText) is { } image)
+                return new("watermark", image.Source, "text watermarks, and 'upload' only as the first watermark");
             draft.Watermark.SetPreset(mark);
         }
         TransformPreset.Apply(transform with { Watermark = null }, ref draft);

@@ -41,6 +41,7 @@ internal struct UrlDraft()
     public bool StripMetadata = true;
     public bool KeepCopyright = true;
     public WatermarkDraft Watermark = new();
+    public Watermark? Caption;
     public AutoQualityDraft AutoQuality = new();
     public ImageFormat? Format;
 
@@ -62,6 +63,7 @@ internal struct UrlDraft()
     public DateTimeOffset? ExpiresAt;
     public string? FileName;
     public bool IsAttachment;
+    public bool IsPrivate;
     public bool BypassesCache;
     public bool DependsOnSettings;
     public string? CacheBuster;

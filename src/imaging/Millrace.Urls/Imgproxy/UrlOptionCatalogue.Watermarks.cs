@@ -38,6 +38,10 @@ public static partial class UrlOptionCatalogue
         Create("watermark_shadow", ["wmsh"], "a number from 0 to 100",
             "Adds a black shadow behind the watermark, blurred with this sigma in pixels. Default: 0 (no shadow).",
             (ref d, ref a) => a.ReadSigma(ref d.Watermark.Shadow, 100)),
+        Create(Caption.Name, ["cap"], Caption.Arguments,
+            "Draws a text in addition to the watermark. The text wraps within WIDTH, and is reduced if it is still "
+            + "larger than the image. Its lengths are not multiplied by dpr. Defaults: 0.9, 48, 000 and ce.",
+            Caption.Read, mayBeEmpty: true),
     ];
 
     private static bool ReadWatermark(ref UrlDraft draft, ref OptionArguments arguments)

@@ -34,7 +34,7 @@ internal static class UrlTransformBuilder
             Background = GetBackground(in draft),
             FramesMax = draft.IsStill ? 1 : draft.Transform.FramesMax,
             Metadata = ToMetadataPolicy(draft.StripMetadata, draft.KeepCopyright),
-            Watermark = draft.Watermark.Build(),
+            Watermark = Caption.Append(draft.Watermark.Build(), draft.Caption),
             Format = ImageUrl.ToOutputFormat(draft.Format, isNegotiable),
         };
 

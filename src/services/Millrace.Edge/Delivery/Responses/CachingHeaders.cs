@@ -53,7 +53,15 @@ internal static class CachingHeaders
             var lifetime = ClientLifetime.Choose(request, visible, options, now).Cap(remaining);
             headers.CacheControl = GetOwnHeader(CacheDirectives.Parse(visible.CacheControl), status, lifetime);
         }
+        if (request.Url.IsPrivate) headers.CacheControl = MakePrivate(headers.CacheControl.ToString());
     }
+
+    private static string MakePrivate(string header) =>
+        string.Join(", ", RemoveDirectives(header, "public", "private", "s-maxage").Prepend("private"));
+
+    private static IEnumerable<string> RemoveDirectives(string header, params string[] names) => header
+        .Split([',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .Where(directive => !names.Contains(directive.Split('=')[0].Trim(), StringComparer.OrdinalIgnoreCase));
 
     // By default a fallback is not cached, because the requested image may be available again soon.
     private static void SetForFallback(IHeaderDictionary headers, TimeSpan ttl)
@@ -91,10 +99,7 @@ internal static class CachingHeaders
     private static string Cap(string header, long secondsMax)
     {
         var origin = CacheDirectives.Parse(header);
-        var directives = header.Split(
-            [',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Where(directive => directive.Split('=')[0].Trim().ToLowerInvariant()
-                is not ("max-age" or "s-maxage" or "stale-while-revalidate" or "stale-if-error"))
+        var directives = RemoveDirectives(header, "max-age", "s-maxage", "stale-while-revalidate", "stale-if-error")
             .Append(Format("max-age", origin.MaxAge is { } age ? Math.Min(ToSeconds(age), secondsMax) : 0));
         if (origin.SharedMaxAge is { } shared)
             directives = directives.Append(Format("s-maxage", Math.Min(ToSeconds(shared), secondsMax)));
