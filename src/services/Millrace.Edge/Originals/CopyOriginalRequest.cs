@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Millrace.Core.Originals;
+using Millrace.Edge.Api.Requests;
 
 namespace Millrace.Edge.Originals;
 

@@ -4,6 +4,7 @@ using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Originals;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Millrace.Edge.Api.Requests;
 
 namespace Millrace.Edge.Originals;
 

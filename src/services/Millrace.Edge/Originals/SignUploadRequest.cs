@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Millrace.Edge.Api.Requests;
 using Millrace.Imaging.Formats;
 using Millrace.Web.OpenApi;
 

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Api.Requests;
 using Millrace.Originals;
 using Millrace.Web.OpenApi;
 

@@ -2,10 +2,10 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 
-namespace Millrace.Management.Responses;
+namespace Millrace.Web.Operations;
 
 /// <summary>An API response: a JSON resource, an empty response or an error.</summary>
-internal sealed class ApiResponse
+public sealed class ApiResponse
 {
     private readonly Problem? _problem;
     private readonly Func<byte[]>? _write;

@@ -2,10 +2,9 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 
-namespace Millrace.Edge.Originals;
+namespace Millrace.Edge.Api.Requests;
 
 /// <summary>
 /// The JSON body of a request about originals. The record's name and properties are also its published schema.
