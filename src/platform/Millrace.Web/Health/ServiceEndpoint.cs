@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Availability;
 using Millrace.Core.Membership;
+using Millrace.Web.Operations;
 
 namespace Millrace.Web.Health;
 
@@ -26,11 +27,11 @@ public static class ServiceEndpoint
         var cellsDiffer = services.GetService<CellsMismatchCheck>();
         var certificates = services.GetServices<CertificateExpiry>().ToList();
         addStatus ??= info => info;
-        return context => ApiJson.SendAsync(context, addStatus(ServiceInfo.Create(definition, counters) with
+        return context => ApiResponse.Json(addStatus(ServiceInfo.Create(definition, counters) with
         {
             RejectedBy = acceptance?.RejectedBy is { Count: > 0 } peers ? peers : null,
             CellsDiffer = cellsDiffer?.Invoke() == true ? true : null,
             Certificates = certificates.Count > 0 ? certificates : null,
-        }));
+        })).WriteAsync(context);
     }
 }

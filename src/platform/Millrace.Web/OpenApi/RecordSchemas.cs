@@ -18,7 +18,8 @@ public static class RecordSchemas
     public static OpenApiRequestBody Request<T>(OpenApiDocument document) =>
         Schemas.JsonRequest(document.AddSchema(typeof(T).Name, GetSchema(document, typeof(T))));
 
-    internal static IOpenApiSchema GetSchema(OpenApiDocument document, Type type)
+    /// <summary>Returns the schema of a record. A named schema is added, unless the document already has it.</summary>
+    public static IOpenApiSchema GetSchema(OpenApiDocument document, Type type)
     {
         var name = GetName(type);
         if (name is not null && document.Components!.Schemas!.ContainsKey(name))

@@ -87,14 +87,17 @@ public sealed class JsonBodyReader(int bytesMax, ProblemKind tooLarge, ProblemKi
     {
         if (type == typeof(string)) return "a string";
         if (type == typeof(bool)) return "true or false";
-        if (type == typeof(long)) return "an integer";
+        if (type == typeof(long) || type == typeof(int)) return "an integer";
         return "see the schema in /openapi/v1.json";
     }
 
-    private static string DescribeError(JsonException exception) =>
-        exception.Message.Contains("required properties", StringComparison.Ordinal)
-            ? DescribeMissingFields(exception.Message)
-        : "the JSON is malformed or a value has the wrong type";
+    private static string DescribeError(JsonException exception)
+    {
+        var message = exception.Message;
+        if (message.StartsWith("Duplicate", StringComparison.Ordinal)) return "the field is specified more than once";
+        if (message.Contains("required properties", StringComparison.Ordinal)) return DescribeMissingFields(message);
+        return "the JSON is malformed or a value has the wrong type";
+    }
 
     // The serializer's message quotes the type name and then each missing property. These names contain no user input.
     private static string DescribeMissingFields(string message)

@@ -33,7 +33,7 @@ public sealed record Operation(string Name, string Summary, params IReadOnlyList
 }
 
 /// <summary>A successful response of an <see cref="Operation"/>.</summary>
-/// <param name="Type">The record that <see cref="ApiJson"/> sends, or null for another kind of body.</param>
+/// <param name="Type">A record that follows <see cref="ApiJson"/>, or null for another kind of body.</param>
 public sealed record Response(int Status, string Description, Type? Type = null)
 {
     public static Response NoContent { get; } = new(204, "Success.");

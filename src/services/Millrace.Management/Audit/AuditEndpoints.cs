@@ -30,17 +30,18 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
-        if (page.After is not null && ParseCursor(page.After) is null)
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
+        if (page.Value.After is not null && ParseCursor(page.Value.After) is null)
             return FieldProblem.Invalid("after", "the cursor is malformed", "the 'next' value of the previous page");
         var subject = call.GetQueryValue("subject");
         if (subject?.Length > SubjectLengthMax)
             return FieldProblem.Invalid("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
         var filter = new AuditFilter { Subject = subject };
-        if (call.GetQueryValue("tenant") is not { } named) return await ListAsync(filter, page, call.RequestAborted);
+        if (call.GetQueryValue("tenant") is not { } named) return await ListAsync(filter, page.Value, call.RequestAborted);
         var tenant = await tenants.ResolveAsync(named, call.RequestAborted);
         return tenant.IsSuccess
-            ? await ListAsync(filter with { Tenant = tenant.Value }, page, call.RequestAborted)
+            ? await ListAsync(filter with { Tenant = tenant.Value }, page.Value, call.RequestAborted)
             : ManagementErrors.ToProblem(tenant.Error);
     }
 

@@ -21,22 +21,15 @@ internal sealed record KeyBody
 /// <summary>Parses the scopes in a request.</summary>
 internal static class ScopeNames
 {
-    public static Problem? Parse(IReadOnlyList<string> names, out KeyScopes scopes)
+    private const string Allowed = $"one or more of {KeyScopeNames.Text}";
+
+    public static Result<KeyScopes, Problem> Parse(IReadOnlyList<string> names)
     {
-        scopes = KeyScopes.None;
-        foreach (var name in names)
-        {
-            var found = KeyScopeNames.Parse(name);
-            if (found == KeyScopes.None)
-            {
-                return FieldProblem.Invalid(
-                    "scopes", "the list contains an unknown scope", $"one or more of {KeyScopeNames.Text}");
-            }
-            scopes |= found;
-        }
-        return scopes == KeyScopes.None
-            ? FieldProblem.Invalid("scopes", "the list is empty", $"one or more of {KeyScopeNames.Text}")
-            : null;
+        if (names.Count == 0) return FieldProblem.Invalid("scopes", "the list is empty", Allowed);
+        var scopes = names.Select(name => KeyScopeNames.Parse(name)).ToList();
+        if (scopes.Contains(KeyScopes.None))
+            return FieldProblem.Invalid("scopes", "the list contains an unknown scope", Allowed);
+        return scopes.Aggregate((all, scope) => all | scope);
     }
 }
 

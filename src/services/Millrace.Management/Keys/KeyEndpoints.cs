@@ -50,71 +50,70 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
         var all = await keys.ListAsync(call.Tenant, call.RequestAborted);
         return ApiResponse.Json(
-            Pages.Create(page, [.. all.Select(ToForm)], key => key.Id), KeyJson.Default.PageKeyForm);
+            Pages.Create(page.Value, [.. all.Select(ToForm)], key => key.Id), KeyJson.Default.PageKeyForm);
     }
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, KeyBody body, TenantRoute at)
     {
-        if (ScopeNames.Parse(body.Scopes, out var scopes) is { } bad) return bad;
-        if (ExceedsCallerScopes(call, scopes)) return Problem.Create(ProblemKinds.ScopeEscalation);
-        return ToResponse(call, at, await keys.CreateAsync(
-            call.Caller.Actor, call.Tenant, new KeyRequest(body.Name, scopes, body.ExpiresAt), call.RequestAborted));
+        var scopes = ScopeNames.Parse(body.Scopes);
+        if (!scopes.IsSuccess) return scopes.Error;
+        if (ExceedsCallerScopes(call, scopes.Value)) return Problem.Create(ProblemKinds.ScopeEscalation);
+        var key = new KeyRequest(body.Name, scopes.Value, body.ExpiresAt);
+        return ToResponse(call, at, await keys.CreateAsync(call.Caller.Actor, call.Tenant, key, call.RequestAborted));
     }
 
     private async Task<ApiResponse> RotateAsync(ApiRequest call, TenantRoute at)
     {
-        if (ReadOverlap(call, out var overlap) is { } bad) return bad;
-        var (old, problem) = await FindAsync(call);
-        if (problem is not null) return problem;
-        if (old is not null && ExceedsCallerScopes(call, old.Scopes))
-            return Problem.Create(ProblemKinds.ScopeEscalation);
-        var key = old?.Id ?? call.GetRouteValue("key");
-        return ToResponse(
-            call, at, await keys.RotateAsync(call.Caller.Actor, call.Tenant, key, overlap, call.RequestAborted));
+        var overlap = ReadOverlap(call);
+        if (!overlap.IsSuccess) return overlap.Error;
+        var old = await FindAsync(call);
+        if (!old.IsSuccess) return ManagementErrors.ToProblem(old.Error);
+        if (ExceedsCallerScopes(call, old.Value.Scopes)) return Problem.Create(ProblemKinds.ScopeEscalation);
+        return ToResponse(call, at, await keys.RotateAsync(
+            call.Caller.Actor, call.Tenant, old.Value.Id, overlap.Value, call.RequestAborted));
     }
 
     private async Task<ApiResponse> RevokeAsync(ApiRequest call)
     {
-        var (key, problem) = await FindAsync(call);
-        if (problem is not null) return problem;
-        var outcome = await keys.RevokeAsync(
-            call.Caller.Actor, call.Tenant, key?.Id ?? call.GetRouteValue("key"), call.RequestAborted);
+        var key = await FindAsync(call);
+        if (!key.IsSuccess) return ManagementErrors.ToProblem(key.Error);
+        var outcome = await keys.RevokeAsync(call.Caller.Actor, call.Tenant, key.Value.Id, call.RequestAborted);
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
     }
 
     // Finds a key by its ID, or by its name among the keys that still work. Only this tenant's keys are searched, so
     // the response reveals nothing about other tenants' keys.
-    private async Task<(KeyView? Key, Problem? Problem)> FindAsync(ApiRequest call)
+    private async Task<Result<KeyView, ManagementError>> FindAsync(ApiRequest call)
     {
         var text = call.GetRouteValue("key");
         var all = await keys.ListAsync(call.Tenant, call.RequestAborted);
-        if (all.FirstOrDefault(key => key.Id == text) is { } exact) return (exact, null);
+        if (all.FirstOrDefault(key => key.Id == text) is { } exact) return exact;
         string[] names = [text, ResourceNames.RestoreSlashes(text)];
         var now = time.GetUtcNow();
         var named = all.Where(key => names.Contains(key.Name) && key.RevokedAt is null && !(key.ExpiresAt <= now))
             .ToList();
-        return named.Count > 1
-            ? (null, ManagementErrors.ToProblem(ResourceNames.Ambiguous("keys", text, named.ConvertAll(key => key.Id))))
-            : (named.FirstOrDefault(), null);
+        return named switch
+        {
+            [] => ManagementError.NotFound("API key"),
+            [var only] => only,
+            _ => ResourceNames.Ambiguous("keys", text, named.ConvertAll(key => key.Id)),
+        };
     }
 
     private static bool ExceedsCallerScopes(ApiRequest call, KeyScopes scopes) =>
         call.Caller.Key is { } own && (scopes & ~own.Scopes.Expand()) != 0;
 
-    private static Problem? ReadOverlap(ApiRequest call, out TimeSpan overlap)
+    private static Result<TimeSpan, Problem> ReadOverlap(ApiRequest call)
     {
-        overlap = TimeSpan.FromSeconds(OverlapSecondsDefault);
-        if (call.GetQueryValue("overlapSeconds") is not { } text) return null;
-        var isTime = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            && seconds <= OverlapSecondsMax;
-        overlap = TimeSpan.FromSeconds(seconds);
-        return isTime
-            ? null
-            : FieldProblem.Invalid(
-                "overlapSeconds", "expected an integer in the allowed range", $"0 to {OverlapSecondsMax}");
+        if (call.GetQueryValue("overlapSeconds") is not { } text) return TimeSpan.FromSeconds(OverlapSecondsDefault);
+        var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
+        if (isNumber && seconds <= OverlapSecondsMax) return TimeSpan.FromSeconds(seconds);
+        return FieldProblem.Invalid(
+            "overlapSeconds", "expected an integer in the allowed range", $"0 to {OverlapSecondsMax}");
     }
 
     private static ApiResponse ToResponse(ApiRequest call, TenantRoute at, Result<NewKey, ManagementError> outcome) =>

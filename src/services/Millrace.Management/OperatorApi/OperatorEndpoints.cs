@@ -24,7 +24,7 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
         map.Get("", Viewer, new("listOperators", "List operator tokens")
         {
             Responses = [Response.Success(OperatorJson.Default.PageOperatorForm)],
-            Parameters = Pages.Parameters(ApiRequest.LimitMax),
+            Parameters = Pages.Parameters(Pages.LimitMax),
         }, ListAsync);
         map.Post<OperatorBody>("", Owner, new("createOperator", "Create an operator token")
         {
@@ -41,10 +41,11 @@ internal sealed class OperatorEndpoints(OperatorTokens tokens)
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var page = Pages.Read(call, Pages.LimitMax);
+        if (!page.IsSuccess) return page.Error;
         var all = await tokens.ListAsync(call.RequestAborted);
         return ApiResponse.Json(
-            Pages.Create(page, [.. all.Select(OperatorForm.From)], form => form.Name),
+            Pages.Create(page.Value, [.. all.Select(OperatorForm.From)], form => form.Name),
             OperatorJson.Default.PageOperatorForm);
     }
 

@@ -55,10 +55,12 @@ internal sealed record LimitsForm
     /// Converts the limits. Returns an error for an invalid lane or retention period. <see cref="PlanRules"/> validates
     /// the other values.
     /// </summary>
-    public Problem? Parse(out TenantLimits limits)
+    public Result<TenantLimits, Problem> Parse()
     {
-        var problem = LaneNames.Parse("limits.lanes", Lanes, out var lanes);
-        limits = new TenantLimits
+        var lanes = LaneNames.Parse("limits.lanes", Lanes);
+        if (!lanes.IsSuccess) return lanes.Error;
+        if (Seconds.Check("limits.retentionSeconds", RetentionSeconds) is { } problem) return problem;
+        return new TenantLimits
         {
             RequestsPerSecond = RequestsPerSecond,
             Burst = Burst,
@@ -66,11 +68,10 @@ internal sealed record LimitsForm
             JobsOpen = JobsOpen,
             BytesMax = BytesMax,
             PixelsMax = PixelsMax,
-            Lanes = lanes,
-            Retention = Seconds.ToTimeSpan(RetentionSeconds),
+            Lanes = lanes.Value,
+            Retention = TimeSpan.FromSeconds(RetentionSeconds),
             StoredBytesMax = StoredBytesMax,
         };
-        return problem ?? Seconds.Check("limits.retentionSeconds", RetentionSeconds);
     }
 }
 
@@ -121,10 +122,12 @@ internal sealed record OverridesForm
     /// Converts the overrides. Returns an error for an invalid lane or retention period. <see cref="PlanRules"/>
     /// validates the other values.
     /// </summary>
-    public Problem? Parse(out LimitOverrides overrides)
+    public Result<LimitOverrides, Problem> Parse()
     {
-        var problem = LaneNames.Parse("overrides.lanes", Lanes ?? [], out var lanes);
-        overrides = new LimitOverrides
+        var lanes = LaneNames.Parse("overrides.lanes", Lanes ?? []);
+        if (!lanes.IsSuccess) return lanes.Error;
+        if (Seconds.Check("overrides.retentionSeconds", RetentionSeconds) is { } problem) return problem;
+        return new LimitOverrides
         {
             RequestsPerSecond = RequestsPerSecond,
             Burst = Burst,
@@ -132,37 +135,31 @@ internal sealed record OverridesForm
             JobsOpen = JobsOpen,
             BytesMax = BytesMax,
             PixelsMax = PixelsMax,
-            Lanes = Lanes is null ? null : lanes,
-            Retention = RetentionSeconds is { } seconds ? Seconds.ToTimeSpan(seconds) : null,
+            Lanes = Lanes is null ? null : lanes.Value,
+            Retention = RetentionSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : null,
             StoredBytesMax = StoredBytesMax,
         };
-        return problem
-            ?? (RetentionSeconds is { } kept ? Seconds.Check("overrides.retentionSeconds", kept) : null);
     }
 }
 
 /// <summary>Parses lane names.</summary>
 internal static class LaneNames
 {
-    public static Problem? Parse(string field, IReadOnlyList<string> names, out IReadOnlyList<Lane> lanes)
+    public static Result<Lane[], Problem> Parse(string field, IReadOnlyList<string> names)
     {
-        var found = names.Select(name => Core.Tickets.Lanes.Images.Where(lane => lane.Name() == name)).ToList();
-        lanes = [.. found.SelectMany(lane => lane)];
-        return lanes.Count == names.Count
-            ? null
-            : FieldProblem.Invalid(
-                field, "the list contains an unknown lane", "one or more of interactive, heavy and bulk");
+        Lane[] lanes = [.. names.SelectMany(name => Lanes.Images.Where(lane => lane.Name() == name))];
+        if (lanes.Length == names.Count) return lanes;
+        return FieldProblem.Invalid(
+            field, "the list contains an unknown lane", "one or more of interactive, heavy and bulk");
     }
 }
 
-/// <summary>Validates and converts durations given in whole seconds.</summary>
+/// <summary>Validates durations given in whole seconds.</summary>
 internal static class Seconds
 {
     private const long Max = 10L * 365 * 24 * 60 * 60;
 
-    public static Problem? Check(string field, long seconds) => seconds is >= 1 and <= Max
+    public static Problem? Check(string field, long? seconds) => seconds is null or (>= 1 and <= Max)
         ? null
         : FieldProblem.Invalid(field, "the value is out of range", $"1 to {Max}");
-
-    public static TimeSpan ToTimeSpan(long seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, Max));
 }

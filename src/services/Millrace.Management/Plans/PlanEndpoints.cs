@@ -40,9 +40,10 @@ internal sealed class PlanEndpoints(PlanRepository plans)
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
         var all = await plans.ListAsync(call.RequestAborted);
-        return ToPageResponse(page, all.Select(PlanForm.Create), plan => plan.Plan);
+        return ToPageResponse(page.Value, all.Select(PlanForm.Create), plan => plan.Plan);
     }
 
     private async Task<ApiResponse> GetAsync(ApiRequest call) =>
@@ -50,22 +51,24 @@ internal sealed class PlanEndpoints(PlanRepository plans)
 
     private async Task<ApiResponse> PutAsync(ApiRequest call, TermsForm body)
     {
-        if (body.Parse(out var terms) is { } bad) return bad;
+        var terms = body.Parse();
+        if (!terms.IsSuccess) return terms.Error;
         var plan = call.GetRouteValue("plan");
         var isThere = (await plans.FindAsync(plan, call.RequestAborted)).Error is null;
-        long? version = null;
-        if (isThere && call.ReadIfMatch(out version) is { } problem) return problem;
+        var expected = isThere ? call.ReadIfMatch() : ExpectedRevision.Any;
+        if (!expected.IsSuccess) return expected.Error;
         return ToResponse(await plans.PutAsync(
-            call.Caller.Actor, plan, terms, version, call.RequestAborted));
+            call.Caller.Actor, plan, terms.Value, expected.Value.Number, call.RequestAborted));
     }
 
     private async Task<ApiResponse> ListVersionsAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
         var plan = call.GetRouteValue("plan");
         var all = await plans.ListVersionsAsync(plan, call.RequestAborted);
         return ToPageResponse(
-            page, all.Select(version => PlanForm.Create(plan, version)), form => $"{form.Version:d9}");
+            page.Value, all.Select(version => PlanForm.Create(plan, version)), form => $"{form.Version:d9}");
     }
 
     // Paginates in memory, because there are at most 1,000 plans and each has few versions.

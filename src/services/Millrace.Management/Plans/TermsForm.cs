@@ -21,20 +21,20 @@ internal record TermsForm
     [Description("Usage-based charges, at most one for each billing unit. Units that are not listed are free.")]
     public IReadOnlyList<ChargeForm> Charges { get; set; } = [];
 
-    public Problem? Parse(out PlanTerms terms)
+    public Result<PlanTerms, Problem> Parse()
     {
-        var problem = Limits.Parse(out var limits);
+        var limits = Limits.Parse();
+        if (!limits.IsSuccess) return limits.Error;
         var charges = Charges.Select(charge => charge.ToCharge()).ToList();
-        terms = new PlanTerms
+        if (charges.Contains(null))
+            return FieldProblem.Invalid("charges", "a charge has an unknown unit", ChargeForm.UnitsAllowed);
+        return new PlanTerms
         {
-            Limits = limits,
+            Limits = limits.Value,
             Currency = Currency,
             MonthlyMicros = MonthlyMicros,
             Charges = [.. charges.OfType<PlanCharge>()],
         };
-        return problem ?? (charges.Contains(null)
-            ? FieldProblem.Invalid("charges", "a charge has an unknown unit", ChargeForm.UnitsAllowed)
-            : null);
     }
 }
 

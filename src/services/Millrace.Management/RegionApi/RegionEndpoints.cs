@@ -75,12 +75,13 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
         var all = await regions.ListAsync(includeRemoved: true, call.RequestAborted);
         var edges = await CountEdgesAsync(call);
         RegionForm[] forms =
             [.. all.OrderBy(each => each.Name, StringComparer.Ordinal).Select(each => RegionForm.From(each, edges))];
-        return ApiResponse.Json(Pages.Create(page, forms, form => form.Name), RegionJson.Default.PageRegionForm);
+        return ApiResponse.Json(Pages.Create(page.Value, forms, form => form.Name), RegionJson.Default.PageRegionForm);
     }
 
     private async Task<ApiResponse> GetAsync(ApiRequest call)
@@ -104,9 +105,10 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
 
     private async Task<ApiResponse> PutAsync(ApiRequest call, RegionPut body)
     {
-        if (call.ReadIfMatch(out var version) is { } problem) return problem;
+        var expected = call.ReadIfMatch();
+        if (!expected.IsSuccess) return expected.Error;
         var outcome = await regions.UpdateAsync(
-            call.Caller.Actor, call.GetRouteValue("name"), body.ToSettings(), version, call.RequestAborted);
+            call.Caller.Actor, call.GetRouteValue("name"), body.ToSettings(), expected.Value.Number, call.RequestAborted);
         return !outcome.IsSuccess
             ? ManagementErrors.ToProblem(outcome.Error)
             : await ToResponseAsync(call, outcome.Value, null);

@@ -101,13 +101,14 @@ internal sealed class ReportEndpoints(
     private async Task<ApiResponse> GetUsageAsync(ApiRequest call, TenantView tenant)
     {
         var tomorrow = DateOnly.FromDateTime(time.GetUtcNow().UtcDateTime).AddDays(1);
-        if (ReadDay(call, "to", tomorrow, out var to) is { } badEnd) return badEnd;
-        var last = to.AddDays(-1);
-        if (ReadDay(call, "from", new DateOnly(last.Year, last.Month, 1), out var from) is { } badStart)
-            return badStart;
-        if (to.DayNumber - from.DayNumber is < 1 or > DaysMax)
+        var to = ReadDay(call, "to", tomorrow);
+        if (!to.IsSuccess) return to.Error;
+        var last = to.Value.AddDays(-1);
+        var from = ReadDay(call, "from", new DateOnly(last.Year, last.Month, 1));
+        if (!from.IsSuccess) return from.Error;
+        if (to.Value.DayNumber - from.Value.DayNumber is < 1 or > DaysMax)
             return FieldProblem.Invalid("to", $"the day must be 1 to {DaysMax} days after 'from'", "YYYY-MM-DD");
-        var report = await Reports.GetUsageAsync(tenant.Id, from, to, call.RequestAborted);
+        var report = await Reports.GetUsageAsync(tenant.Id, from.Value, to.Value, call.RequestAborted);
         var plan = (await plans.FindAsync(tenant.Plan, call.RequestAborted)).Value!;
         var limits = (tenant.Overrides ?? LimitOverrides.None).ApplyTo(plan.Terms.Limits);
         return ApiResponse.Json(
@@ -115,14 +116,13 @@ internal sealed class ReportEndpoints(
             ReportJson.Default.UsageReport);
     }
 
-    private static Problem? ReadDay(ApiRequest call, string name, DateOnly standard, out DateOnly day)
+    private static Result<DateOnly, Problem> ReadDay(ApiRequest call, string name, DateOnly standard)
     {
-        day = standard;
-        if (call.GetQueryValue(name) is not { } text) return null;
+        if (call.GetQueryValue(name) is not { } text) return standard;
         var isDate = DateOnly.TryParseExact(
-            text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out day);
+            text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day);
         return isDate && day.Year is >= 2000 and < 3000
-            ? null
+            ? day
             : FieldProblem.Invalid(name, "expected a date such as 2026-11-01", "2000-01-01 to 2999-12-31");
     }
 
@@ -131,10 +131,11 @@ internal sealed class ReportEndpoints(
 
     private async Task<ApiResponse> ListInvoicesAsync(ApiRequest call, TenantView tenant)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
         var invoices = await Reports.ListInvoicesAsync(tenant.Id, call.RequestAborted);
         return ApiResponse.Json(
-            Pages.Create(page, invoices, invoice => invoice.Number), ReportJson.Default.PageInvoiceSummary);
+            Pages.Create(page.Value, invoices, invoice => invoice.Number), ReportJson.Default.PageInvoiceSummary);
     }
 
     private async Task<ApiResponse> GetInvoiceAsync(ApiRequest call, TenantView tenant)

@@ -34,13 +34,15 @@ internal sealed class TenantListEndpoint(TenantRepository tenants, ReportAccess 
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page) is { } problem) return problem;
-        if (ReadFilter(call, out var filter) is { } invalid) return invalid;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
+        var filter = ReadFilter(call);
+        if (!filter.IsSuccess) return filter.Error;
         return (call.GetQueryValue("sort") ?? "id") switch
         {
-            "id" => await ReadPageAsync(call, page, filter),
-            "name" => await ReadPageAsync(call, page, filter with { OrdersByName = true }),
-            ("usage" or "cost") and var sort => await RankAsync(call, page, filter, byCost: sort == "cost"),
+            "id" => await ReadPageAsync(call, page.Value, filter.Value),
+            "name" => await ReadPageAsync(call, page.Value, filter.Value with { OrdersByName = true }),
+            ("usage" or "cost") and var sort => await RankAsync(call, page.Value, filter.Value, byCost: sort == "cost"),
             _ => FieldProblem.Invalid("sort", "the order is unknown", "id, name, usage or cost"),
         };
     }
@@ -67,19 +69,20 @@ internal sealed class TenantListEndpoint(TenantRepository tenants, ReportAccess 
         return ApiResponse.Json(Pages.Create(page, ranked, form => form.Id), TenantJson.Default.PageTenantForm);
     }
 
-    private static Problem? ReadFilter(ApiRequest call, out TenantFilter filter)
+    private static Result<TenantFilter, Problem> ReadFilter(ApiRequest call)
     {
         var name = call.GetQueryValue("state");
-        filter = new TenantFilter
+        var filter = new TenantFilter
         {
             State = Enum.GetValues<TenantState>().Cast<TenantState?>()
                 .FirstOrDefault(each => TenantForm.FormatState(each!.Value) == name),
             Search = call.GetQueryValue("search")?.Trim(),
             Host = call.GetQueryValue("host"),
         };
-        return name is not null && filter.State is null
-            ? FieldProblem.Invalid("state", "the state is unknown", "active, suspended or deleted")
-            : CheckText(call, "search") ?? CheckText(call, "host");
+        if (name is not null && filter.State is null)
+            return FieldProblem.Invalid("state", "the state is unknown", "active, suspended or deleted");
+        var problem = CheckText(call, "search") ?? CheckText(call, "host");
+        return problem is null ? filter : problem;
     }
 
     private static Problem? CheckText(ApiRequest call, string name) =>

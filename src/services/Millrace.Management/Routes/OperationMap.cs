@@ -3,7 +3,6 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Management.Callers;
-using Millrace.Management.Responses;
 using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Routes;
@@ -14,65 +13,51 @@ namespace Millrace.Management.Routes;
 internal sealed class OperationMap(RouteTable routes, string prefix, JsonSerializerContext json)
 {
     /// <summary>Maps a GET operation. HTTP requires HEAD support wherever GET is supported.</summary>
-    public void Get(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
-        Map("GET HEAD", path, access, operation, context => handle(new ApiRequest(context)));
+    public void Get(string path, AccessPolicy access, Operation operation, ApiHandler handle) =>
+        Map("GET HEAD", path, access, operation, handle);
 
     /// <summary>Maps a DELETE operation.</summary>
-    public void Delete(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
+    public void Delete(string path, AccessPolicy access, Operation operation, ApiHandler handle) =>
         MapBodiless(HttpMethods.Delete, path, access, operation, handle);
 
     /// <summary>Maps a POST operation without a request body.</summary>
-    public void Post(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, Task<ApiResponse>> handle) =>
+    public void Post(string path, AccessPolicy access, Operation operation, ApiHandler handle) =>
         MapBodiless(HttpMethods.Post, path, access, operation, handle);
 
     /// <summary>Maps a POST operation with a JSON request body.</summary>
-    public void Post<TBody>(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle)
+    public void Post<TBody>(string path, AccessPolicy access, Operation operation, ApiHandler<TBody> handle)
         where TBody : notnull => MapWithBody(HttpMethods.Post, path, access, operation, handle);
 
     /// <summary>Maps a PUT operation with a JSON request body.</summary>
-    public void Put<TBody>(
-        string path, AccessPolicy access, Operation operation, Func<ApiRequest, TBody, Task<ApiResponse>> handle)
+    public void Put<TBody>(string path, AccessPolicy access, Operation operation, ApiHandler<TBody> handle)
         where TBody : notnull => MapWithBody(HttpMethods.Put, path, access, operation, handle);
 
-    private void MapBodiless(
-        string verb, string path, AccessPolicy access, Operation operation,
-        Func<ApiRequest, Task<ApiResponse>> handle) =>
-        Map(verb, path, access, operation, async context =>
-            await JsonBody.RequireEmptyAsync(context, [.. operation.QueryNames]) is { } problem
+    private void MapBodiless(string verb, string path, AccessPolicy access, Operation operation, ApiHandler handle) =>
+        Map(verb, path, access, operation, async call =>
+            await JsonBody.RequireEmptyAsync(call.Context, [.. operation.QueryNames]) is { } problem
                 ? problem
-                : await handle(new ApiRequest(context)));
+                : await handle(call));
 
     private void MapWithBody<TBody>(
-        string verb, string path, AccessPolicy access, Operation operation,
-        Func<ApiRequest, TBody, Task<ApiResponse>> handle)
+        string verb, string path, AccessPolicy access, Operation operation, ApiHandler<TBody> handle)
         where TBody : notnull
     {
         var type = (JsonTypeInfo<TBody>)json.GetTypeInfo(typeof(TBody))!;
         if (type.Options.UnmappedMemberHandling != JsonUnmappedMemberHandling.Disallow)
             throw new InvalidOperationException($"{json.GetType().Name} must be configured to reject unknown fields.");
         operation = operation with { Body = document => Schemas.JsonRequest(document.AddSchema(type)) };
-        Map(verb, path, access, operation, async context =>
+        Map(verb, path, access, operation, async call =>
         {
-            var call = new ApiRequest(context);
-            var body = await JsonBody.ReadAsync(context, type);
+            var body = await JsonBody.ReadAsync(call.Context, type);
             return body.IsSuccess ? await handle(call, body.Value) : body.Error;
         });
     }
 
-    private void Map(
-        string methods, string path, AccessPolicy access, Operation operation,
-        Func<HttpContext, Task<ApiResponse>> handle)
+    private void Map(string methods, string path, AccessPolicy access, Operation operation, ApiHandler handle)
     {
         var complete = OperationDefaults.Apply(operation, prefix + path, access);
-        routes.Map(methods, prefix + path, access, complete, async context =>
-        {
-            var response = await ResolveTenantAsync(context) is { } problem ? problem : await handle(context);
-            await response.WriteAsync(context);
-        });
+        routes.Map(methods, prefix + path, access, complete, async call =>
+            await ResolveTenantAsync(call.Context) is { } problem ? problem : await handle(call));
     }
 
     // Replaces a tenant name in the route with the tenant's ID, so that handlers see only IDs.

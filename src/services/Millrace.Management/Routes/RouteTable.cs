@@ -17,8 +17,8 @@ internal sealed class RouteTable(IEndpointRouteBuilder host)
     public IEndpointConventionBuilder Map(string verb, string path, AccessPolicy access, RequestDelegate serve) =>
         _routes.MapMethods(path, [verb], serve).WithMetadata(access);
 
-    /// <inheritdoc cref="OperationRoutes.Map"/>
-    public void Map(string methods, string path, AccessPolicy access, Operation operation, RequestDelegate serve) =>
+    /// <summary>Maps an operation of the OpenAPI document.</summary>
+    public void Map(string methods, string path, AccessPolicy access, Operation operation, ApiHandler serve) =>
         _routes.Map(methods, path, operation, serve).WithMetadata(access);
 
     /// <summary>Maps endpoints from another library, without validating their query parameters.</summary>

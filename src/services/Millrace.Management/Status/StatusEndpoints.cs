@@ -39,17 +39,23 @@ internal sealed class StatusEndpoints(OverviewReader overviews, QuarantineReposi
             }, ReleaseAsync);
     }
 
-    private async Task<ApiResponse> ListOverviewsAsync(ApiRequest call) => call.ReadPage(out var page) is { } problem
-        ? problem
-        : ApiResponse.Json(
-            Pages.Create(page, await overviews.ReadAsync(call.RequestAborted), each => each.Region ?? ""),
-            OverviewJson.Default.PageRegionOverview);
+    private async Task<ApiResponse> ListOverviewsAsync(ApiRequest call)
+    {
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
+        var all = await overviews.ReadAsync(call.RequestAborted);
+        return ApiResponse.Json(
+            Pages.Create(page.Value, all, each => each.Region ?? ""), OverviewJson.Default.PageRegionOverview);
+    }
 
-    private async Task<ApiResponse> ListQuarantinedAsync(ApiRequest call) => call.ReadPage(out var page) is { } problem
-        ? problem
-        : ApiResponse.Json(
-            Pages.Create(page, await quarantine.ListAsync(call.RequestAborted), each => each.Id),
-            OverviewJson.Default.PageQuarantinedImage);
+    private async Task<ApiResponse> ListQuarantinedAsync(ApiRequest call)
+    {
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
+        var all = await quarantine.ListAsync(call.RequestAborted);
+        return ApiResponse.Json(
+            Pages.Create(page.Value, all, each => each.Id), OverviewJson.Default.PageQuarantinedImage);
+    }
 
     private async Task<ApiResponse> ReleaseAsync(ApiRequest call)
     {

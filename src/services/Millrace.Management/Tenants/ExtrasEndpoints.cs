@@ -143,8 +143,9 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     private async Task<ApiResponse> PutAsync(
         ApiRequest call, Func<TenantExtras, Result<TenantExtras, ManagementError>> edit, Func<string, ApiResponse> tell)
     {
-        if (call.ReadIfMatch(out var version) is { } unmatched) return unmatched;
-        var outcome = await extras.UpdateAsync(call.Caller.Actor, call.Tenant, edit, version, call.RequestAborted);
+        var expected = call.ReadIfMatch();
+        if (!expected.IsSuccess) return expected.Error;
+        var outcome = await extras.UpdateAsync(call.Caller.Actor, call.Tenant, edit, expected.Value.Number, call.RequestAborted);
         return !outcome.IsSuccess
             ? ManagementErrors.ToProblem(outcome.Error)
             : tell(VersionTag.Format(outcome.Value.Revision));

@@ -21,7 +21,7 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
         map.Get("", at.Read, new(at.GetOperationId("list", "SigningPairs"), "List URL signing pairs")
         {
             Responses = [Response.Success(TenantJson.Default.PagePairForm)],
-            Parameters = Pages.Parameters(ApiRequest.LimitMax),
+            Parameters = Pages.Parameters(Pages.LimitMax),
             Problems = [ProblemKinds.ResourceNotFound],
         }, ListAsync);
         map.Post("", at.Write, new(at.GetOperationId("create", "SigningPair"), "Generate a URL signing pair")
@@ -45,11 +45,12 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var page = Pages.Read(call, Pages.LimitMax);
+        if (!page.IsSuccess) return page.Error;
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
         return !found.IsSuccess ? ManagementErrors.ToProblem(found.Error) : ApiResponse.Json(
             Pages.Create(
-                page, [.. found.Value.SigningPairs.Select(pair => new PairForm { Id = pair.Id })], pair => pair.Id),
+                page.Value, [.. found.Value.SigningPairs.Select(pair => new PairForm { Id = pair.Id })], pair => pair.Id),
             TenantJson.Default.PagePairForm);
     }
 

@@ -41,7 +41,7 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         map.Get("/{tenant}/plans", Viewer, new("listTenantPlans", "List a tenant's plan history")
         {
             Responses = [Response.Success(TenantJson.Default.PageTenantPlanForm)],
-            Parameters = Pages.Parameters(ApiRequest.LimitMax),
+            Parameters = Pages.Parameters(Pages.LimitMax),
         }, ListPlanHistoryAsync);
         MapStateChanges(map);
     }
@@ -97,27 +97,29 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
 
     private async Task<ApiResponse> PutAsync(ApiRequest call, TenantPut body)
     {
-        if (call.ReadIfMatch(out var version) is { } unmatched) return unmatched;
-        var overrides = new LimitOverrides();
-        if (body.Overrides?.Parse(out overrides) is { } bad) return bad;
+        var expected = call.ReadIfMatch();
+        if (!expected.IsSuccess) return expected.Error;
+        var overrides = body.Overrides?.Parse() ?? new LimitOverrides();
+        if (!overrides.IsSuccess) return overrides.Error;
         var change = new TenantChange
         {
             Name = body.Name,
             Plan = body.Plan,
-            Overrides = overrides,
+            Overrides = overrides.Value,
             Regions = body.Regions,
         };
-        return ToResponse(
-            await tenants.UpdateAsync(call.Caller.Actor, call.Tenant, change, version, call.RequestAborted));
+        return ToResponse(await tenants.UpdateAsync(
+            call.Caller.Actor, call.Tenant, change, expected.Value.Number, call.RequestAborted));
     }
 
     private async Task<ApiResponse> ListPlanHistoryAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var page = Pages.Read(call, Pages.LimitMax);
+        if (!page.IsSuccess) return page.Error;
         var all = await tenants.ListPlanHistoryAsync(call.Tenant, call.RequestAborted);
         TenantPlanForm[] forms = [.. all.Select(each => new TenantPlanForm { From = each.From, Plan = each.Plan })];
         return ApiResponse.Json(
-            Pages.Create(page, forms, form => $"{form.From.ToUnixTimeMilliseconds()}"),
+            Pages.Create(page.Value, forms, form => $"{form.From.ToUnixTimeMilliseconds()}"),
             TenantJson.Default.PageTenantPlanForm);
     }
 

@@ -18,7 +18,7 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
         map.Get("", at.Read, new(at.GetOperationId("list", "Endpoints"), "List webhook endpoints")
         {
             Responses = [Response.Success(TenantJson.Default.PageEndpointForm)],
-            Parameters = Pages.Parameters(ApiRequest.LimitMax),
+            Parameters = Pages.Parameters(Pages.LimitMax),
             Problems = [ProblemKinds.ResourceNotFound],
         }, ListAsync);
         map.Put<EndpointBody>("/{endpoint}", at.Write, new(
@@ -46,10 +46,11 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        if (call.ReadPage(out var page, ApiRequest.LimitMax) is { } problem) return problem;
+        var page = Pages.Read(call, Pages.LimitMax);
+        if (!page.IsSuccess) return page.Error;
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
         return !found.IsSuccess ? ManagementErrors.ToProblem(found.Error) : ApiResponse.Json(
-            Pages.Create(page, [.. found.Value.Endpoints.Select(EndpointForm.From)], endpoint => endpoint.Name),
+            Pages.Create(page.Value, [.. found.Value.Endpoints.Select(EndpointForm.From)], endpoint => endpoint.Name),
             TenantJson.Default.PageEndpointForm);
     }
 
