@@ -80,19 +80,6 @@ public sealed class DecomposedPathTests
         Assert.Equal([$"{Decomposed}/a"], paths);
     }
 
-    [Theory]
-    [InlineData(null, 0)]
-    [InlineData("curl/8", 1)]
-    public async Task Listing_ForTheCommandsOfRelease05_IsExact(string? agent, int count)
-    {
-        await using var server = await StoreAsync($"{Composed}/a");
-
-        var page = await server.SendAsync(
-            "GET", "/v1/originals?prefix=cafe%CC%81%2F&limit=1000", null, agent is null ? [] : [("User-Agent", agent)]);
-
-        Assert.Equal(count, page.Json().GetProperty("originals").GetArrayLength());
-    }
-
     // All files are identical, so their ETags cannot tell them apart.
     private static async Task<OriginalsServer> StoreAsync(params string[] paths)
     {

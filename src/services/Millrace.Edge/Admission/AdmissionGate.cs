@@ -95,13 +95,6 @@ internal sealed class AdmissionGate
         return CreateRejection(step.Verdict, step.RetryAfter, caller.Limits, lane);
     }
 
-    public AdmissionPermit? Enter(in Caller caller, Lane lane, long bytes, TimeSpan deadline, out Problem? refusal)
-    {
-        var admission = Enter(caller, lane, bytes, deadline);
-        refusal = admission.Error;
-        return admission.Value;
-    }
-
     /// <summary>
     /// Admits a request whose final lane is known, and waits while the edge or the tenant has no capacity. After
     /// cancellation, returns the error of the last attempt. The caller must limit the number of waiting requests, and

@@ -95,15 +95,14 @@ internal sealed partial class InternalServer(
 
     private void MapForOperators(RouteGroupBuilder routes)
     {
-        routes.MapGet(Prefix + "poison", (RequestDelegate)operators.ListAsync).AcceptsQuery("limit");
-        routes.MapDelete(Prefix + "poison/{**fingerprint}", (RequestDelegate)operators.ReleaseAsync);
-        routes.MapGet(Prefix + "dead", (RequestDelegate)operators.ListDeadAsync).AcceptsQuery("limit");
-        routes.MapGet(Prefix + "status", (RequestDelegate)operators.StatusAsync);
-        routes.MapDelete(Prefix + "pictures", (RequestDelegate)purge.HandleAsync).AcceptsQuery(PurgeEndpoint.Names);
+        routes.Map("GET", Prefix + "poison", operators.ListAsync).AcceptsQuery("limit");
+        routes.Map("DELETE", Prefix + "poison/{**fingerprint}", operators.ReleaseAsync);
+        routes.Map("GET", Prefix + "dead", operators.ListDeadAsync).AcceptsQuery("limit");
+        routes.Map("GET", Prefix + "status", operators.StatusAsync);
+        routes.Map("DELETE", Prefix + "pictures", purge.HandleAsync).AcceptsQuery(PurgeEndpoint.Names);
         overview?.Map(routes);
         if (usage is null) return;
-        routes.MapGet(Prefix + "usage", (RequestDelegate)usage.GetForOperatorAsync).AcceptsQuery(
-            ["tenant", .. UsageQuery.Names]);
+        routes.Map("GET", Prefix + "usage", usage.GetForOperatorAsync).AcceptsQuery(["tenant", .. UsageQuery.Names]);
     }
 
     [LoggerMessage(3045, LogLevel.Information, "Listening for workers on {Urls}, advertised as {Advertised}.")]

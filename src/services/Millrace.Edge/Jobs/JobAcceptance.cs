@@ -63,64 +63,69 @@ internal sealed partial class JobAcceptance(
         JobDraft draft, CancellationToken cancellationToken)
     {
         var stored = await StoreAsync(draft, cancellationToken);
-        if (stored.Problem is null) return stored.ToAcceptance();
+        if (stored.Acceptance.IsSuccess) return stored.Acceptance;
         var isUndone = await UndoAsync(draft, stored.MayBeQueued);
-        return isUndone ? stored.ToAcceptance() : new AcceptedJob(stored.Record!);
+        return isUndone ? stored.Acceptance : new AcceptedJob(stored.Record!);
     }
 
     private async Task<Result<AcceptedJob, Problem>> AcceptKeyedAsync(
         JobDraft draft, string key, CancellationToken cancellationToken)
     {
         var entry = new IdempotencyEntry(draft.Id, draft.PayloadHash, time.GetUtcNow(), IdempotencyStage.Accepting);
-        Result<AcceptedJob, Problem>? known;
         try
         {
-            (entry, known) = await ReserveKeyAsync(draft, key, entry, cancellationToken);
+            var reserved = await ReserveKeyAsync(draft, key, entry, cancellationToken);
+            if (!reserved.IsSuccess) return reserved.Error;
+            entry = reserved.Value;
+            if (entry.Stage == IdempotencyStage.Accepted)
+                return await FindDuplicateAsync(draft.Tenant, entry.Id, cancellationToken);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
             return ToProblem(exception, draft.Id);
         }
-        if (known is { } answer) return answer;
         var stored = await StoreAsync(draft with { Id = entry.Id }, cancellationToken);
         await UpdateStageAsync(draft, key, entry with
         {
-            Stage = stored.Problem is null ? IdempotencyStage.Accepted : IdempotencyStage.Refused,
+            Stage = stored.Acceptance.IsSuccess ? IdempotencyStage.Accepted : IdempotencyStage.Refused,
         });
-        return stored.ToAcceptance();
+        return stored.Acceptance;
     }
 
-    /// <returns>
-    /// The entry to continue with, and a final result if another request with the same key owns the job.
-    /// </returns>
-    private async Task<(IdempotencyEntry Entry, Result<AcceptedJob, Problem>? Answer)> ReserveKeyAsync(
+    // Returns the entry to continue with. Its stage is Accepted if another request with the same key owns the job.
+    private async Task<Result<IdempotencyEntry, Problem>> ReserveKeyAsync(
         JobDraft draft, string key, IdempotencyEntry mine, CancellationToken cancellationToken)
     {
         var put = await objects.PutAsync(draft.Tenant, key, mine, PutMode.Create, cancellationToken);
-        if (put == PutOutcome.Stored) return (mine, null);
+        if (put == PutOutcome.Stored) return mine;
         if (await objects.GetIdempotencyEntryAsync(draft.Tenant, key, cancellationToken) is not { } first)
-            return (mine, Pending());
+            return Pending();
         // If the response to the put was lost, the existing entry may be this request's own.
-        if (first == mine) return (mine, null);
+        if (first == mine) return mine;
         (first, var verdict) = await WaitForFirstAsync(draft, key, first, cancellationToken);
         mine = mine with { At = time.GetUtcNow() };
         switch (verdict)
         {
             case IdempotencyVerdict.Mismatch:
-                return (first, Problem.Create(ProblemKinds.IdempotencyMismatch));
+                return Problem.Create(ProblemKinds.IdempotencyMismatch);
             case IdempotencyVerdict.Wait:
-                return (first, Pending());
+                return Pending();
             case IdempotencyVerdict.Same:
             case IdempotencyVerdict.TakeOver when await TryAdoptAsync(draft.Tenant, first.Id, cancellationToken):
-                var record = await objects.GetRecordAsync(draft.Tenant, first.Id, cancellationToken);
-                if (record is null) return (first, Problem.Create(ProblemKinds.JobExpired));
-                return (first, new AcceptedJob(record, IsDuplicate: true));
+                return first with { Stage = IdempotencyStage.Accepted };
             case IdempotencyVerdict.TakeOver:
                 mine = mine with { Id = first.Id };
                 break;
         }
         await objects.PutAsync(draft.Tenant, key, mine, PutMode.Replace, cancellationToken);
-        return (mine, null);
+        return mine;
+    }
+
+    private async Task<Result<AcceptedJob, Problem>> FindDuplicateAsync(
+        string tenant, Guid id, CancellationToken cancellationToken)
+    {
+        var record = await objects.GetRecordAsync(tenant, id, cancellationToken);
+        return record is null ? Problem.Create(ProblemKinds.JobExpired) : new AcceptedJob(record, IsDuplicate: true);
     }
 
     // The edge waits instead of the client, whose retries may end first. The verdict remains Wait only if yet another
@@ -160,7 +165,7 @@ internal sealed partial class JobAcceptance(
             isQueued = await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored;
             if (!isQueued) return new(record, CreateQueueProblem(ProblemKinds.QueueFull), false);
             await objects.MarkOpenAsync(record.Tenant, record.Id, cancellationToken);
-            return new(record, null, true);
+            return new(record, new AcceptedJob(record), true);
         }
         catch (Exception exception) when (IsExpected(exception))
         {
@@ -272,12 +277,8 @@ internal sealed partial class JobAcceptance(
 
     /// <summary>The result of storing a job.</summary>
     /// <param name="Record">The stored record, or null if it is not known to have been stored.</param>
-    /// <param name="Problem">The error, or null if the job was accepted.</param>
     /// <param name="MayBeQueued">Whether the ticket is or may be in the queue.</param>
-    private readonly record struct JobStoreResult(JobRecord? Record, Problem? Problem, bool MayBeQueued)
-    {
-        public Result<AcceptedJob, Problem> ToAcceptance() => Problem is null ? new AcceptedJob(Record!) : Problem;
-    }
+    private sealed record JobStoreResult(JobRecord? Record, Result<AcceptedJob, Problem> Acceptance, bool MayBeQueued);
 
     /// <summary>Distinguishes a queue failure from an object store failure.</summary>
     private sealed class QueueFailedException(Exception inner)

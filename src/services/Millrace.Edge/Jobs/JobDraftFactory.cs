@@ -24,8 +24,7 @@ internal sealed class JobDraftFactory(
     /// <summary>Returns a job draft, or an error if the request is rejected.</summary>
     /// <param name="requested">The job request, whose retention period must be set.</param>
     /// <param name="upload">The received image. The caller keeps ownership of it.</param>
-    public async Task<(JobDraft? Draft, Problem? Problem)> CreateAsync(
-        HttpContext context, JobRequest requested, Upload upload)
+    public async Task<Result<JobDraft, Problem>> CreateAsync(HttpContext context, JobRequest requested, Upload upload)
     {
         var (call, accept) = (head.CreateContext(context), context.Request.Headers.Accept.ToString());
         List<JobTransform> transforms = [], withoutFocalPoint = [];
@@ -33,14 +32,14 @@ internal sealed class JobDraftFactory(
         foreach (var (name, transform, namesPosition) in requested.Transforms)
         {
             var resolution = SourceResolution.Resolve(call with { Transform = transform }, upload, accept);
-            if (!resolution.IsSuccess) return (null, WithTransformName(resolution.Error, name, requested));
+            if (!resolution.IsSuccess) return WithTransformName(resolution.Error, name, requested);
             var resolved = resolution.Value;
             if ((written.Check(resolved) ?? CheckBytesMax(resolved)) is { } problem)
-                return (null, WithTransformName(problem, name, requested));
+                return WithTransformName(problem, name, requested);
             source = new DraftImage(upload.Source, Hex(upload.SourceHash), resolved.Header!);
             var final = SourceResolution.ApplyFocalPoint(resolved with { NamesPosition = namesPosition }, upload);
             if (IsQuarantined(call.Tenant, source, final, upload))
-                return (null, ConversionProblems.Create(ProblemKinds.Quarantined, source.Header));
+                return ConversionProblems.Create(ProblemKinds.Quarantined, source.Header);
             transforms.Add(new(name, final.ToString()));
             withoutFocalPoint.Add(new(name, resolved.Transform.ToString()));
         }
@@ -48,9 +47,9 @@ internal sealed class JobDraftFactory(
         if (!requested.Transforms.Any(each => each.Transform.KeepsDamaged)
             && await truncation.CheckAsync(call.Tenant, upload, source!.Header, trace) is { } truncated)
         {
-            return (null, truncated);
+            return truncated;
         }
-        var draft = new JobDraft
+        return new JobDraft
         {
             Id = JobRegions.AddTag(Guid.CreateVersion7(time.GetUtcNow()), regions.LocalName),
             Tenant = call.Tenant,
@@ -65,7 +64,6 @@ internal sealed class JobDraftFactory(
             Keep = requested.Keep!.Value,
             Trace = trace,
         };
-        return (draft, null);
     }
 
     // A job stores only its resolved transform, which has no max-bytes for a format without a quality.

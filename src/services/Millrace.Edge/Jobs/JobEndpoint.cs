@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -14,81 +13,67 @@ namespace Millrace.Edge.Jobs;
 /// <c>DELETE /v1/jobs/{id}</c>. Jobs of other tenants are reported as not found.
 /// </summary>
 internal sealed partial class JobEndpoint(
-    ApiErrorHandler errors, JobViewReader views, JobList list, JobRepository objects, ITicketQueue queue,
-    IOptions<JobsOptions> options, TimeProvider time, ILogger<JobEndpoint> log)
+    JobViewReader views, JobList list, JobRepository objects, ITicketQueue queue, IOptions<JobsOptions> options,
+    TimeProvider time, ILogger<JobEndpoint> log)
 {
-    private const int LimitDefault = 20;
-    private const int LimitMax = 100;
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
+
+    public static Paging Pages { get; } =
+        ApiPages.Create(limitDefault: 20, limitMax: 100, cursor => JobKeys.ParseId(cursor) is not null);
 
     /// <summary>
     /// Returns a job. If the job succeeded with a single result and the client does not request JSON, redirects to that
     /// result.
     /// </summary>
-    public Task GetAsync(HttpContext context) =>
-        errors.HandleAsync(context, ApiCall.Look, http => HandleGetAsync(http, mayRedirect: true));
+    public Task<ApiResponse> GetAsync(ApiRequest call) => GetAsync(call, mayRedirect: true);
 
     /// <summary>Returns a job as JSON, whatever its state and the Accept header.</summary>
-    public Task GetStatusAsync(HttpContext context) =>
-        errors.HandleAsync(context, ApiCall.Look, http => HandleGetAsync(http, mayRedirect: false));
+    public Task<ApiResponse> GetStatusAsync(ApiRequest call) => GetAsync(call, mayRedirect: false);
 
-    /// <summary>Returns the tenant's jobs, newest first.</summary>
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Look, HandleListAsync);
-
-    /// <summary>Cancels a job that no worker has started.</summary>
-    public Task CancelAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Cancel, HandleCancelAsync);
-
-    private async Task<Problem?> HandleGetAsync(HttpContext context, bool mayRedirect)
+    private async Task<ApiResponse> GetAsync(ApiRequest call, bool mayRedirect)
     {
-        var (view, problem) = await FindAsync(context);
-        if (view is null) return problem;
-        var prefer = PreferHeader.Read(context.Request);
+        var found = await views.FindAsync(call);
+        if (!found.IsSuccess) return found.Error;
+        var view = found.Value;
+        var prefer = PreferHeader.Read(call.Http);
         if (prefer.Wait is { } wait)
         {
-            if (!view.State.IsFinal()) view = await views.WaitAsync(view.Record, wait, context.RequestAborted);
-            context.Response.Headers[PreferHeader.Applied] = "wait=" + JobResponse.FormatSeconds(wait);
+            if (!view.State.IsFinal()) view = await views.WaitAsync(view.Record, wait, call.RequestAborted);
+            call.Context.Response.Headers[PreferHeader.Applied] = "wait=" + JobResponse.FormatSeconds(wait);
         }
-        await SendAsync(context, view, mayRedirect);
-        return null;
+        return ToResponse(call, view, mayRedirect);
     }
 
-    private static Task SendAsync(HttpContext context, JobView view, bool mayRedirect)
+    private static ApiResponse ToResponse(ApiRequest call, JobView view, bool mayRedirect)
     {
-        var (headers, root) = (context.Response.Headers, context.Request.PathBase);
+        var headers = call.Context.Response.Headers;
         if (mayRedirect) headers.Vary = "Accept";
         if (!view.State.IsFinal()) RateHeaders.SetRetryAfter(headers, NextPoll);
-        var leadsOn = mayRedirect && view is { State: JobState.Succeeded, Record.Transforms.Count: 1 }
-            && !WantsJson(context.Request);
-        if (leadsOn) headers.Location = JobResponse.GetUrl(root, view.Record, view.Record.Transforms[0].Name);
-        return JobResponse.WriteAsync(
-            context, view, leadsOn ? StatusCodes.Status303SeeOther : StatusCodes.Status200OK);
+        var hasOneResult = view is { State: JobState.Succeeded, Record.Transforms.Count: 1 };
+        if (!mayRedirect || !hasOneResult || WantsJson(call.Http)) return JobResponse.From(call, view);
+        var result = JobResponse.GetUrl(root: default, view.Record, view.Record.Transforms[0].Name);
+        return JobResponse.From(call, view, StatusCodes.Status303SeeOther) with { Location = result };
     }
 
-    private async Task<Problem?> HandleListAsync(HttpContext context)
+    /// <summary>Returns the tenant's jobs, newest first.</summary>
+    public async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        var query = context.Request.Query;
-        var text = query["limit"].ToString();
-        var limit = LimitDefault;
-        if (text.Length > 0 && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
-            limit = 0;
-        if (limit is < 1 or > LimitMax) return InvalidParameter("limit", $"an integer from 1 to {LimitMax}");
-        var cursor = query["cursor"].ToString();
-        if (cursor.Length > 0 && JobKeys.ParseId(cursor) is null)
-            return InvalidParameter("cursor", "the value of 'next' from a previous response");
-        var page = await list.ReadAsync(ApiErrorHandler.GetTenant(context), cursor, limit, context.RequestAborted);
-        await JobResponse.WriteAsync(context, page.Jobs, page.Next);
-        return null;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
+        return JobResponse.From(call, await list.ReadAsync(call.Tenant, page.Value, call.RequestAborted));
     }
 
-    private async Task<Problem?> HandleCancelAsync(HttpContext context)
+    /// <summary>Cancels a job that no worker has started.</summary>
+    public async Task<ApiResponse> CancelAsync(ApiRequest call)
     {
-        var (view, problem) = await FindAsync(context);
-        if (view is null) return problem;
+        var found = await views.FindAsync(call);
+        if (!found.IsSuccess) return found.Error;
+        var view = found.Value;
         if (view.State != JobState.Cancelled && view.State.IsFinal())
             return Problem.Create(ProblemKinds.JobBegun, "The job has already finished.");
         var record = view.Record;
         var mine = new JobClaim(record.Id, JobClaimant.Caller, "caller", time.GetUtcNow(), 0);
-        var held = await objects.ClaimAsync(record.Tenant, mine, context.RequestAborted);
+        var held = await objects.ClaimAsync(record.Tenant, mine, call.RequestAborted);
         if (held.By == JobClaimant.Worker)
             return Problem.Create(ProblemKinds.JobBegun, "A worker has already started the job.");
 
@@ -98,9 +83,7 @@ internal sealed partial class JobEndpoint(
         var outcome = JobOutcome.Cancelled(record.Tenant, record.Id, Guid.CreateVersion7(now), now);
         await objects.FinishAsync(outcome, CancellationToken.None);
         await EnqueueWebhookAsync(record);
-        await JobResponse.WriteAsync(
-            context, await views.GetAsync(record, context.RequestAborted), StatusCodes.Status200OK);
-        return null;
+        return JobResponse.From(call, await views.GetAsync(record, call.RequestAborted));
     }
 
     // A failure here is harmless. The job's ticket is still in the queue, and the worker that leases it also enqueues
@@ -120,20 +103,8 @@ internal sealed partial class JobEndpoint(
         }
     }
 
-    private async Task<(JobView? View, Problem? Problem)> FindAsync(HttpContext context)
-    {
-        var text = context.Request.RouteValues["id"] as string;
-        var view = Guid.TryParseExact(text, "D", out var id)
-            ? await views.FindAsync(ApiErrorHandler.GetTenant(context), id, context.RequestAborted)
-            : null;
-        return (view, view is null ? Problem.Create(ProblemKinds.JobNotFound) : null);
-    }
-
     private static bool WantsJson(HttpRequest request) =>
         request.Headers.Accept.ToString().Contains("application/json", StringComparison.OrdinalIgnoreCase);
-
-    private static Problem InvalidParameter(string parameter, string allowed) =>
-        Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 
     [LoggerMessage(3055, LogLevel.Information,
         "Could not enqueue the webhook for canceled job {Job}; a worker will enqueue it later: {Reason}")]

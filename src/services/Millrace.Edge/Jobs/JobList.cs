@@ -15,13 +15,10 @@ internal sealed class JobList(IObjectStore store, JobViewReader views)
     private const int ScanMax = 64;
 
     /// <summary>Reads a page of jobs.</summary>
-    /// <param name="cursor">The cursor from the previous page, or an empty string to start at the newest job.</param>
-    /// <param name="limit">The maximum number of jobs, at least 1.</param>
     /// <exception cref="IOException">An object store operation failed.</exception>
-    public async Task<JobPage> ReadAsync(
-        string tenant, string cursor, int limit, CancellationToken cancellationToken)
+    public async Task<JobPage> ReadAsync(string tenant, PageRequest page, CancellationToken cancellationToken)
     {
-        var (ids, next) = await ScanAsync(tenant, cursor, limit, cancellationToken);
+        var (ids, next) = await ScanAsync(tenant, page.After, page.Limit, cancellationToken);
         var found = new JobView?[ids.Count];
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = ReadsMax, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, ids.Count, parallel, async (number, cancelled) =>
@@ -30,11 +27,11 @@ internal sealed class JobList(IObjectStore store, JobViewReader views)
     }
 
     private async Task<(List<Guid> Ids, string? Next)> ScanAsync(
-        string tenant, string cursor, int limit, CancellationToken cancellationToken)
+        string tenant, string? cursor, int limit, CancellationToken cancellationToken)
     {
         var ids = new List<Guid>();
         var folder = JobKeys.GetJobsPrefix(tenant);
-        ObjectKey? after = cursor.Length > 0 ? JobKeys.GetKeyAfter(folder, cursor) : null;
+        ObjectKey? after = cursor is null ? null : JobKeys.GetKeyAfter(folder, cursor);
         var walked = 0;
         await foreach (var head in store.ListAsync(folder, after, cancellationToken))
         {

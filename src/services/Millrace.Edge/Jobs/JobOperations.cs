@@ -1,5 +1,4 @@
 using Microsoft.OpenApi;
-using Millrace.Core.Jobs;
 using Millrace.Edge.Api.Operations;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
@@ -63,11 +62,7 @@ internal static class JobOperations
     public static Operation ListJobs => new(
         "listJobs", "List jobs, newest first", new Response(200, "A page of jobs.", typeof(JobListing)))
     {
-        Parameters =
-        [
-            Query("limit", "Maximum number of jobs to return. Range: 1 to 100. Default: 20.", Integer()),
-            Query("cursor", "The value of 'next' from the previous response."),
-        ],
+        Parameters = JobEndpoint.Pages.Describe("jobs"),
         Problems = ProblemKinds.WithStatus(400, 503),
     };
 
@@ -143,28 +138,14 @@ internal static class JobOperations
         return parameter;
     }
 
-    private static OpenApiSchemaReference DescribeRequest(OpenApiDocument document)
+    // The schema of TransformDto cannot be generated, because the record has a converter.
+    private static IOpenApiSchema DescribeRequest(OpenApiDocument document)
     {
-        var transform = document.AddSchema("Transform", new OpenApiSchema
+        document.AddSchema("Transform", new OpenApiSchema
         {
             Description = "A transform, as a JSON object or as a query string such as width=300&format=webp.",
             OneOf = [document.AddSchema("TransformParameters", ConvertOperations.DescribeTransformObject()), Text()],
         });
-        return document.AddSchema("JobRequest", DescribeRequest(transform));
+        return RecordSchemas.GetSchema(document, typeof(JobRequestDto));
     }
-
-    private static OpenApiSchema DescribeRequest(IOpenApiSchema transform) => Object(
-        ("source", Text("The source image: original:///PATH, upload:ID, s3://bucket/key, or an allowed URL.")),
-        (JobRequest.WatermarkField, Text("The image for transforms that have watermark=upload, as original:///PATH.")),
-        ("transform", transform),
-        ("transforms", new OpenApiSchema
-        {
-            Type = JsonSchemaType.Object,
-            Description = $"Up to {JobRecord.TransformsMax} transforms, keyed by name. Each name consists of "
-                + $"{JobTransform.NameAllowed}. Cannot be combined with 'transform'.",
-            AdditionalProperties = transform,
-        }),
-        (JobRequest.WebhookField, Text("The URL or endpoint name to notify when the job finishes.")),
-        (JobRequest.KeepField, Integer("Retention period of the source image and results, in seconds.")))
-        .WithRequired("source");
 }

@@ -27,8 +27,10 @@ internal sealed record JobRequest(
     /// <summary>The name of the JSON field for the location of the watermark image.</summary>
     public const string WatermarkField = NamedSourceReader.WatermarkField;
 
+    private static readonly string[] OwnParameters = [WebhookField, KeepField];
+
     private static readonly string[] Parameters =
-        [WebhookField, KeepField, PresetParser.Parameter, .. TransformParameters.Accepted.Select(each => each.Name)];
+        [.. OwnParameters, PresetParser.Parameter, .. TransformParameters.Accepted.Select(each => each.Name)];
 
     /// <summary>The stored original that the transforms use as their watermark image, or null for none.</summary>
     public string? WatermarkSource { get; init; }
@@ -76,55 +78,30 @@ internal sealed record JobRequest(
         }
         : null;
 
-    /// <summary>
-    /// Extracts the job parameters from the query string. The remaining parameters form the transform.
-    /// </summary>
-    public static Problem? Split(HttpRequest request, out string transform, out string? webhook, out TimeSpan? keep)
+    /// <summary>Reads the job's own parameters from the query string. The result has no transforms yet.</summary>
+    public static Result<JobRequest, Problem> ReadQuery(IQueryCollection query)
     {
-        var rest = new List<string>();
-        (webhook, keep) = (null, null);
-        var problem = request.Query.Keys.Select(CheckName).FirstOrDefault(found => found is not null);
-        foreach (var part in (request.QueryString.Value ?? "").TrimStart('?').Split('&'))
-        {
-            var pair = part.Split('=', 2);
-            if (pair[0] == WebhookField)
-            {
-                if (webhook is not null)
-                {
-                    problem ??= InvalidField(
-                        WebhookField, "the parameter is specified more than once", "a single value");
-                }
-                webhook = DecodeValue(pair);
-            }
-            else if (pair[0] == KeepField)
-            {
-                if (keep is not null)
-                    problem ??= InvalidField(KeepField, "the parameter is specified more than once", "a single value");
-                problem ??= ReadKeep(DecodeValue(pair), out keep);
-            }
-            else
-            {
-                rest.Add(part);
-            }
-        }
-        transform = string.Join('&', rest);
-        return problem;
+        if (query.Keys.Select(CheckName).FirstOrDefault(found => found is not null) is { } unknown) return unknown;
+        if (OwnParameters.FirstOrDefault(name => query[name].Count > 1) is { } repeated)
+            return InvalidField(repeated, "the parameter is specified more than once", "a single value");
+        var request = new JobRequest([], Source: null, query[WebhookField], Keep: null);
+        if (query[KeepField] is not [var keep]) return request;
+        return int.TryParse(keep, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            ? request with { Keep = TimeSpan.FromSeconds(seconds) }
+            : InvalidField(KeepField, "the value must be an integer", "a whole number of seconds");
+    }
+
+    /// <summary>Returns the query string without the job's own parameters.</summary>
+    public static string GetTransformQuery(HttpRequest request)
+    {
+        var parameters = (request.QueryString.Value ?? "").TrimStart('?').Split('&');
+        return string.Join('&', parameters.Where(parameter => !OwnParameters.Contains(parameter.Split('=')[0])));
     }
 
     // Names are checked here because the transform parser does not know the job parameters.
     private static Problem? CheckName(string name) => Parameters.Contains(name)
         ? null
         : ProblemKinds.BadParameter.ForUnknown("query parameter", name, Parameters) with { ClosesConnection = true };
-
-    private static Problem? ReadKeep(string text, out TimeSpan? keep)
-    {
-        var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
-        keep = isNumber ? TimeSpan.FromSeconds(seconds) : null;
-        return isNumber ? null : InvalidField(KeepField, "the value must be an integer", "a whole number of seconds");
-    }
-
-    private static string DecodeValue(string[] pair) =>
-        pair.Length == 2 ? Uri.UnescapeDataString(pair[1].Replace('+', ' ')) : "";
 }
 
 /// <summary>One transform of a job request.</summary>

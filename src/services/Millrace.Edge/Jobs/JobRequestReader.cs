@@ -21,46 +21,50 @@ internal sealed class JobRequestReader(
     IOptions<ConvertOptions> convert, IOptions<JobsOptions> options, TimeProvider time)
 {
     /// <summary>Validates the headers and the query string.</summary>
-    /// <returns>The parameters, which are null if they are in a JSON body, or an error.</returns>
-    public (JobRequest? Request, Problem? Problem) ReadHead(HttpContext context)
+    /// <returns>The function that reads the rest of the request once it is admitted.</returns>
+    public Result<JobBodyReader, Problem> ReadHead(HttpContext context)
     {
         var http = context.Request;
-        if (IsJson(http)) return (null, JobRequest.CheckNoQuery(http));
-        var problem = JobRequest.Split(http, out var query, out var webhook, out var keep)
-            ?? Check(context, webhook, keep);
-        if (problem is not null) return (null, problem);
-        var reading = head.Read(http, head.CreateContext(context), query);
-        if (reading.Value is not { } call) return (null, reading.Error);
-        return (new([new(JobTransform.DefaultName, call.Transform, call.NamesPosition)], null, webhook, keep), null);
+        if (IsJson(http))
+        {
+            if (JobRequest.CheckNoQuery(http) is { } misplaced) return misplaced;
+            return new JobBodyReader(permit => ReadJsonAsync(context, permit));
+        }
+        var query = JobRequest.ReadQuery(http.Query);
+        if (!query.IsSuccess) return query.Error;
+        if (Check(context, query.Value) is { } invalid) return invalid;
+        var call = head.Read(http, head.CreateContext(context), JobRequest.GetTransformQuery(http));
+        if (!call.IsSuccess) return call.Error;
+        RequestedTransform transform = new(JobTransform.DefaultName, call.Value.Transform, call.Value.NamesPosition);
+        var request = query.Value with { Transforms = [transform] };
+        return new JobBodyReader(
+            async permit => Combine(context, request, await body.ReadAsync(context, MediaKinds.From(http), permit)));
     }
 
-    /// <summary>Reads the body, and the image that a JSON body names. The caller must dispose the upload.</summary>
-    /// <param name="request">The parameters from <see cref="ReadHead"/>.</param>
-    public async Task<(JobRequest? Request, Result<Upload, Problem> Image)> ReadBodyAsync(
-        HttpContext context, JobRequest? request, AdmissionPermit permit)
+    private async Task<Result<ReceivedJob, Problem>> ReadJsonAsync(HttpContext context, AdmissionPermit permit)
     {
-        if (request is not null)
-        {
-            var media = MediaKinds.From(context.Request);
-            return (WithRetention(context, request), await body.ReadAsync(context, media, permit));
-        }
         var text = await json.ReadAsync(context, permit.Shed);
-        if (!text.IsSuccess) return (null, permit.GetEffectiveError(text.Error));
-        request = JobRequestParser.Read(text.Value, head.GetPresets(context), out var problem);
-        problem ??= Check(context, request!.Webhook, request.Keep);
-        if (problem is not null) return (null, head.AddPresetHint(context, problem));
-        RequestLogData.From(context).Source = request!.Source;
+        if (!text.IsSuccess) return permit.GetEffectiveError(text.Error);
+        var parsed = JobRequestDto.Parse(text.Value, head.GetPresets(context));
+        if (!parsed.IsSuccess) return head.AddPresetHint(context, parsed.Error);
+        var request = parsed.Value;
+        if (Check(context, request) is { } invalid) return invalid;
+        RequestLogData.From(context).Source = request.Source;
         using var deadline = new RequestDeadline(convert.Value.BodyTimeout, time, context.RequestAborted, permit.Shed);
         var image = await sources.ReadForJobAsync(
             context, request.Source!, request.WatermarkSource, permit, deadline,
             [.. request.Transforms.Select(one => one.Transform.Still)]);
-        return (WithRetention(context, request), image);
+        return Combine(context, request, image);
     }
 
-    private Problem? Check(HttpContext context, string? webhook, TimeSpan? keep) =>
-        JobRequest.Check(webhook)
-        ?? (webhook is null ? null : CheckDestination(GetCaller(context).Tenant, webhook))
-        ?? JobRequest.Check(keep, options.Value.KeepMin, GetKeepMax(context));
+    private Result<ReceivedJob, Problem> Combine(
+        HttpContext context, JobRequest request, Result<Upload, Problem> image) =>
+        image.IsSuccess ? new ReceivedJob(WithRetention(context, request), image.Value) : image.Error;
+
+    private Problem? Check(HttpContext context, JobRequest request) =>
+        JobRequest.Check(request.Webhook)
+        ?? (request.Webhook is null ? null : CheckDestination(GetCaller(context).Tenant, request.Webhook))
+        ?? JobRequest.Check(request.Keep, options.Value.KeepMin, GetKeepMax(context));
 
     // Rejects a job whose webhook could not be delivered.
     private Problem? CheckDestination(string tenant, string webhook)
@@ -86,3 +90,9 @@ internal sealed class JobRequestReader(
     private static bool IsJson(HttpRequest request) => string.Equals(
         request.ContentType?.Split(';')[0].Trim(), "application/json", StringComparison.OrdinalIgnoreCase);
 }
+
+/// <summary>Reads the body of a submission, and the image that a JSON body names.</summary>
+internal delegate Task<Result<ReceivedJob, Problem>> JobBodyReader(AdmissionPermit permit);
+
+/// <param name="Image">The source image, which the caller must dispose.</param>
+internal sealed record ReceivedJob(JobRequest Request, Upload Image);

@@ -10,7 +10,7 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Jobs;
 
-/// <summary>Writes the API representation of jobs.</summary>
+/// <summary>Creates the API representation of jobs.</summary>
 internal static class JobResponse
 {
     /// <summary>The path of the jobs collection.</summary>
@@ -25,14 +25,13 @@ internal static class JobResponse
         ? $"{GetUrl(root, record.Id)}/result"
         : $"{GetUrl(root, record.Id)}/result/{name}";
 
-    public static Task WriteAsync(HttpContext context, JobView view, int status) =>
-        ApiJson.SendAsync(context, ToDto(Links.From(context), view), status);
+    public static ApiResponse From(ApiRequest call, JobView view, int status = StatusCodes.Status200OK) =>
+        ApiResponse.Json(ToDto(Links.From(call.Context), view), status);
 
-    /// <summary>Writes a page of jobs.</summary>
-    public static Task WriteAsync(HttpContext context, IReadOnlyList<JobView> views, string? next)
+    public static ApiResponse From(ApiRequest call, JobPage page)
     {
-        var links = Links.From(context);
-        return ApiJson.SendAsync(context, new JobListing([.. views.Select(view => ToDto(links, view))], next));
+        var links = Links.From(call.Context);
+        return ApiResponse.Json(new JobListing([.. page.Jobs.Select(view => ToDto(links, view))], page.Next));
     }
 
     /// <summary>Converts a stored failure to the error that an interactive request would have returned.</summary>

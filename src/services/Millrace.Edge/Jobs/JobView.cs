@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Options;
 using Millrace.Core.Jobs;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Jobs;
 
@@ -21,6 +23,14 @@ internal sealed class JobViewReader(
     {
         var record = await objects.GetRecordAsync(tenant, id, cancellationToken);
         return record is null ? null : await GetAsync(record, cancellationToken);
+    }
+
+    /// <summary>Returns the status of one of the caller's jobs, whose ID is the route parameter <c>id</c>.</summary>
+    public async Task<Result<JobView, Problem>> FindAsync(ApiRequest call)
+    {
+        var isId = Guid.TryParseExact(call.GetRouteValue("id"), "D", out var id);
+        var view = isId ? await FindAsync(call.Tenant, id, call.RequestAborted) : null;
+        return view is null ? Problem.Create(ProblemKinds.JobNotFound) : view;
     }
 
     /// <summary>Returns the status of the job with the given record.</summary>

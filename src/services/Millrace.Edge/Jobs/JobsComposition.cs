@@ -69,14 +69,15 @@ public static class JobsComposition
         const string one = JobResponse.Path + "/{id}";
         // A key without the jobs scope gets no information from these endpoints, not even whether a job exists.
         var jobs = routes.MapGroup("").Requires(KeyScopes.Jobs);
-        jobs.Map("POST", JobResponse.Path, JobOperations.Submit, submit.HandleAsync);
-        jobs.Map("GET HEAD", JobResponse.Path, JobOperations.ListJobs, job.ListAsync);
-        jobs.Map("GET HEAD", one, JobOperations.Get, job.GetAsync);
-        jobs.Map("GET HEAD", one + "/status", JobOperations.GetStatus, job.GetStatusAsync);
-        jobs.Map("DELETE", one, JobOperations.Cancel, job.CancelAsync);
-        jobs.Map("GET HEAD", one + "/result", JobOperations.GetResult, result.HandleAsync);
-        jobs.Map("GET HEAD", one + "/result/{name}", JobOperations.GetNamedResult, result.HandleAsync);
-        jobs.Map("POST", UploadEndpoint.Path, JobOperations.Upload, upload.HandleAsync);
+        var (lookups, downloads) = (new ApiRoutes(jobs, ApiCall.Look), new ApiRoutes(jobs, ApiCall.Fetch));
+        new ApiRoutes(jobs, ApiCall.Submit).Map("POST", JobResponse.Path, JobOperations.Submit, submit.HandleAsync);
+        lookups.Map("GET HEAD", JobResponse.Path, JobOperations.ListJobs, job.ListAsync);
+        lookups.Map("GET HEAD", one, JobOperations.Get, job.GetAsync);
+        lookups.Map("GET HEAD", one + "/status", JobOperations.GetStatus, job.GetStatusAsync);
+        new ApiRoutes(jobs, ApiCall.Cancel).Map("DELETE", one, JobOperations.Cancel, job.CancelAsync);
+        downloads.Map("GET HEAD", one + "/result", JobOperations.GetResult, result.HandleAsync);
+        downloads.Map("GET HEAD", one + "/result/{name}", JobOperations.GetNamedResult, result.HandleAsync);
+        new ApiRoutes(jobs, ApiCall.Upload).Map("POST", UploadEndpoint.Path, JobOperations.Upload, upload.HandleAsync);
         var named = services.GetRequiredService<NamedSourceEndpoint>();
         var conversions = routes.MapGroup("").Requires(KeyScopes.Convert);
         conversions.Map("GET", NamedSourceEndpoint.ConvertPath, JobOperations.ConvertSource, named.ConvertAsync);
@@ -95,6 +96,7 @@ public static class JobsComposition
         var origins = services.GetService<ICallerSource>() is OpenCallerSource
             ? services.GetRequiredService<BrowserOriginCheck>()
             : null;
+        var submitAsync = services.GetRequiredService<ApiErrorHandler>().Wrap(ApiCall.Submit, submit.HandleAsync);
         return (JobOperations.Convert, HandleAsync);
 
         Task HandleAsync(HttpContext context)
@@ -102,7 +104,7 @@ public static class JobsComposition
             if (!PreferHeader.Read(context.Request).RespondAsync) return convert.HandleAsync(context);
             return (origins?.Check(context.Request) ?? CallerGate.Check(context, KeyScopes.Jobs)) is { } problem
                 ? ProblemWriter.WriteAsync(context, problem)
-                : submit.HandleAsync(context);
+                : submitAsync(context);
         }
     }
 }

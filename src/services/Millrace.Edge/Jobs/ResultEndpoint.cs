@@ -15,29 +15,25 @@ namespace Millrace.Edge.Jobs;
 /// Handles <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>. Returns a stored result or a byte range of it. For
 /// a failed transform, returns the same error as an interactive request.
 /// </summary>
-internal sealed class ResultEndpoint(
-    ApiErrorHandler errors, JobViewReader views, IObjectStore store, IResponseBodyWriter body, TimeProvider time)
+internal sealed class ResultEndpoint(JobViewReader views, IObjectStore store, IResponseBodyWriter body, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Fetch, HandleCoreAsync);
-
-    private async Task<Problem?> HandleCoreAsync(HttpContext context)
+    public async Task<ApiResponse> HandleAsync(ApiRequest call)
     {
-        var view = Guid.TryParseExact(context.Request.RouteValues["id"] as string, "D", out var id)
-            ? await views.FindAsync(ApiErrorHandler.GetTenant(context), id, context.RequestAborted)
-            : null;
-        if (view is null) return Problem.Create(ProblemKinds.JobNotFound);
-        if (GetResultName(context, view.Record) is not { } name) return UnknownResult(view.Record);
+        var found = await views.FindAsync(call);
+        if (!found.IsSuccess) return found.Error;
+        var view = found.Value;
+        if (GetResultName(call, view.Record) is not { } name) return UnknownResult(view.Record);
         if (view.Outcome is { IsExpired: true }) return ResultUnavailable(JobState.Expired);
         var made = view.Outcome?.Transforms.FirstOrDefault(one => one.Name == name);
         if (made?.Failure is { } failure) return JobResponse.ToProblem(failure, view);
-        return view.State.HasResults() ? await SendAsync(context, view, made!.Result!) : ResultUnavailable(view.State);
+        return view.State.HasResults() ? await SendAsync(call, view, made!.Result!) : ResultUnavailable(view.State);
     }
 
-    private static string? GetResultName(HttpContext context, JobRecord record)
+    private static string? GetResultName(ApiRequest call, JobRecord record)
     {
-        var asked = context.Request.RouteValues["name"] as string;
+        var asked = call.Http.RouteValues["name"] as string;
         if (asked is null) return record.Transforms.Count == 1 ? record.Transforms[0].Name : null;
         return record.Transforms.Any(transform => transform.Name == asked) ? asked : null;
     }
@@ -53,37 +49,37 @@ internal sealed class ResultEndpoint(
         _ => Problem.Create(ProblemKinds.JobNotFinished) with { RetryAfter = NextPoll },
     };
 
-    private async Task<Problem?> SendAsync(HttpContext context, JobView view, JobResult result)
+    private async Task<ApiResponse> SendAsync(ApiRequest call, JobView view, JobResult result)
     {
-        SetHeaders(context.Response, view, result);
-        if (ResultETag.Matches(context.Request.Headers.IfNoneMatch, result.Tag))
+        SetHeaders(call.Context.Response, view, result);
+        if (ResultETag.Matches(call.Http.Headers.IfNoneMatch, result.Tag))
         {
-            context.Response.StatusCode = StatusCodes.Status304NotModified;
-            return null;
+            call.Context.Response.StatusCode = StatusCodes.Status304NotModified;
+            return ApiResponse.Written;
         }
-        var range = RequestedRange.Read(context.Request, result.Tag, result.Bytes);
+        var range = RequestedRange.Read(call.Http, result.Tag, result.Bytes);
         if (range.IsUnsatisfiable)
         {
-            context.Response.Headers.ContentRange = new ContentRangeHeaderValue(result.Bytes).ToString();
-            context.Response.Headers.Remove(HeaderNames.ETag);
+            call.Context.Response.Headers.ContentRange = new ContentRangeHeaderValue(result.Bytes).ToString();
+            call.Context.Response.Headers.Remove(HeaderNames.ETag);
             return Problem.Create(ProblemKinds.RangeNotSatisfiable);
         }
-        return await SendAsync(context, result, range);
+        return await SendAsync(call, result, range);
     }
 
-    private async Task<Problem?> SendAsync(HttpContext context, JobResult result, RequestedRange range)
+    private async Task<ApiResponse> SendAsync(ApiRequest call, JobResult result, RequestedRange range)
     {
-        var response = context.Response;
-        if (HttpMethods.IsHead(context.Request.Method))
+        var response = call.Context.Response;
+        if (HttpMethods.IsHead(call.Http.Method))
         {
             range.SetContentHeaders(response, result.Format.MediaType(), result.Bytes);
-            return null;
+            return ApiResponse.Written;
         }
-        await using var found = await store.GetAsync(result.Key, range.Bytes, context.RequestAborted);
+        await using var found = await store.GetAsync(result.Key, range.Bytes, call.RequestAborted);
         if (found is null) return Problem.Create(ProblemKinds.JobExpired);
         range.SetContentHeaders(response, result.Format.MediaType(), result.Bytes);
-        await body.CopyAsync(context, ApiErrorHandler.GetTenant(context), found);
-        return null;
+        await body.CopyAsync(call.Context, call.Tenant, found);
+        return ApiResponse.Written;
     }
 
     private void SetHeaders(HttpResponse response, JobView view, JobResult result)

@@ -4,7 +4,6 @@ using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
-using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Uploads;
 
 namespace Millrace.Edge.Jobs;
@@ -15,26 +14,24 @@ namespace Millrace.Edge.Jobs;
 /// these checks.
 /// </summary>
 internal sealed class SubmitEndpoint(
-    ApiErrorHandler errors, JobRequestReader reader, OpenJobLimiter open, AdmissionGate gate, JobDraftFactory drafts,
-    JobAcceptance acceptance, JobViewReader views)
+    JobRequestReader reader, OpenJobLimiter open, AdmissionGate gate, JobDraftFactory drafts, JobAcceptance acceptance,
+    JobViewReader views)
 {
     private static readonly TimeSpan FirstPoll = TimeSpan.FromSeconds(1);
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Submit, SubmitAsync);
-
-    private async Task<Problem?> SubmitAsync(HttpContext context)
+    public async Task<ApiResponse> HandleAsync(ApiRequest call)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
-        var problem = IdempotencyKey.Read(context.Request, out var key)
-            ?? await acceptance.CheckBudgetAsync(caller, key, context.RequestAborted);
-        if (problem is not null) return problem;
-        (var request, problem) = reader.ReadHead(context);
-        problem ??= await CheckOpenJobsAsync(caller, key, context.RequestAborted);
-        if (problem is not null) return problem;
+        var header = IdempotencyKey.Read(call.Http);
+        if (!header.IsSuccess) return header.Error;
+        var key = header.Value.Text;
+        if (await acceptance.CheckBudgetAsync(call.Caller, key, call.RequestAborted) is { } spent) return spent;
+        var head = reader.ReadHead(call.Context);
+        if (!head.IsSuccess) return head.Error;
+        if (await CheckOpenJobsAsync(call.Caller, key, call.RequestAborted) is { } full) return full;
 
         // The slot and the image are released before the response, which may wait for the job to finish.
-        var accepted = await AcceptAsync(context, caller, request, key);
-        return accepted.IsSuccess ? await RespondAsync(context, accepted.Value) : accepted.Error;
+        var accepted = await AcceptAsync(call, head.Value, key);
+        return accepted.IsSuccess ? await RespondAsync(call, accepted.Value) : accepted.Error;
     }
 
     // A retry is exempt, because its own job may be the one that reached the limit.
@@ -45,40 +42,38 @@ internal sealed class SubmitEndpoint(
         return stage is null or IdempotencyStage.Refused ? problem : null;
     }
 
-    private async Task<Result<AcceptedJob, Problem>> AcceptAsync(
-        HttpContext context, Caller caller, JobRequest? head, string? key)
+    private async Task<Result<AcceptedJob, Problem>> AcceptAsync(ApiRequest call, JobBodyReader readBody, string? key)
     {
-        var bytes = context.Request.ContentLength ?? HashedBuffer.InitialBytes;
-        using var permit = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait, out var problem);
-        if (permit is null) return problem!;
-        var (request, reading) = await reader.ReadBodyAsync(context, head, permit);
-        if (!reading.IsSuccess) return reading.Error;
-        using var upload = reading.Value;
+        var bytes = call.Http.ContentLength ?? HashedBuffer.InitialBytes;
+        var admission = gate.Enter(call.Caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait);
+        if (!admission.IsSuccess) return admission.Error;
+        using var permit = admission.Value;
+        var received = await readBody(permit);
+        if (!received.IsSuccess) return received.Error;
+        using var upload = received.Value.Image;
 
         // Once storing begins, the request can no longer be shed.
         if (permit.Pin() is { } shed) return shed;
-        (var draft, problem) = await drafts.CreateAsync(context, request!, upload);
-        if (draft is null) return problem!;
-        var accepted = await acceptance.AcceptAsync(draft with { Key = key });
-        if (accepted.Value is { IsDuplicate: false } job) open.Add(caller, job.Record.Id);
+        var draft = await drafts.CreateAsync(call.Context, received.Value.Request, upload);
+        if (!draft.IsSuccess) return draft.Error;
+        var accepted = await acceptance.AcceptAsync(draft.Value with { Key = key });
+        if (accepted.Value is { IsDuplicate: false } job) open.Add(call.Caller, job.Record.Id);
         return accepted;
     }
 
-    private async Task<Problem?> RespondAsync(HttpContext context, AcceptedJob accepted)
+    private async Task<ApiResponse> RespondAsync(ApiRequest call, AcceptedJob accepted)
     {
-        var prefer = PreferHeader.Read(context.Request);
+        var prefer = PreferHeader.Read(call.Http);
         var record = accepted.Record;
         var view = accepted.IsDuplicate || prefer.Wait is not null
-            ? await views.WaitAsync(record, prefer.Wait, context.RequestAborted)
+            ? await views.WaitAsync(record, prefer.Wait, call.RequestAborted)
             : new JobView(record, null, JobState.Accepted);
-        var headers = context.Response.Headers;
-        headers.Location = JobResponse.GetUrl(context.Request.PathBase, record.Id);
+        var headers = call.Context.Response.Headers;
         headers[ProblemWriter.JobHeader] = record.Id.ToString();
         if (prefer.Wait is { } wait) headers[PreferHeader.Applied] = "wait=" + JobResponse.FormatSeconds(wait);
         else if (prefer.RespondAsync) headers[PreferHeader.Applied] = "respond-async";
         if (!view.State.IsFinal()) RateHeaders.SetRetryAfter(headers, FirstPoll);
         var status = view.State.IsFinal() ? StatusCodes.Status200OK : StatusCodes.Status202Accepted;
-        await JobResponse.WriteAsync(context, view, status);
-        return null;
+        return JobResponse.From(call, view, status) with { Location = JobResponse.GetUrl(root: default, record.Id) };
     }
 }

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
@@ -16,82 +15,77 @@ namespace Millrace.Edge.Originals;
 /// Handles <c>POST /v1/originals:copy</c>, <c>:move</c>, <c>:delete-prefix</c> and <c>:set-focal-point</c>.
 /// </summary>
 internal sealed class OriginalActionsEndpoint(
-    OriginalActions actions, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
-    AdmissionGate gate)
+    OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer, AdmissionGate gate)
 {
-    public Task CopyAsync(HttpContext context) => actions.HandleAsync<CopyOriginalRequest>(context, CopyAsync);
+    public async Task<ApiResponse> DeletePrefixAsync(ApiRequest call, DeleteOriginalsRequest request) =>
+        ApiResponse.Json(await writer.DeletePrefixAsync(call.Caller, request.Prefix, call.RequestAborted));
 
-    public Task MoveAsync(HttpContext context) => actions.HandleAsync<MoveOriginalRequest>(context, MoveAsync);
-
-    public Task DeletePrefixAsync(HttpContext context) => actions.HandleAsync<DeleteOriginalsRequest>(
-        context, (_, request) => writer.DeletePrefixAsync(context, request.Prefix));
-
-    public Task SetFocalPointAsync(HttpContext context) =>
-        actions.HandleAsync<SetFocalPointRequest>(context, SetFocalPointAsync);
-
-    private async Task<Problem?> SetFocalPointAsync(HttpContext context, SetFocalPointRequest request)
+    public async Task<ApiResponse> SetFocalPointAsync(ApiRequest call, SetFocalPointRequest request)
     {
-        if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } badHeaders)
-            return badHeaders;
-        var caller = AuthenticatedCaller.From(context).Caller;
-        var fallback = new PathFallback(libraries.Select(caller), caller.Tenant, context.RequestAborted);
+        var conditions = OriginalRequest.ReadConditions(call.Http.Headers);
+        if (!conditions.IsSuccess) return conditions.Error;
+        var fallback = new PathFallback(libraries.Select(call.Caller), call.Tenant, call.RequestAborted);
         var path = await fallback.ResolveAsync(request.Path);
         FocalPoint? point = request.FocalPoint is var (x, y) ? FocalPoint.FromFractions(x, y) : null;
-        return await writer.SetFocalPointAsync(context, path, point, conditions);
+        var write = await writer.SetFocalPointAsync(call.Caller, path, point, conditions.Value);
+        return write.IsSuccess ? OriginalResponse.From(write.Value.After!) : write.Error;
     }
 
-    // The conditional headers refer to the new path, as they do in an upload.
-    private static Problem? ReadConditions(HttpContext context, bool overwrite, out WriteConditions conditions)
+    public async Task<ApiResponse> CopyAsync(ApiRequest call, CopyOriginalRequest copy)
     {
-        var badHeaders = OriginalRequest.ReadConditions(context.Request.Headers, out conditions);
-        if (!overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
-        return badHeaders;
-    }
-
-    private async Task<Problem?> CopyAsync(HttpContext context, CopyOriginalRequest copy)
-    {
-        if (ReadConditions(context, copy.Overwrite, out var conditions) is { } badHeaders) return badHeaders;
-        var order = new UploadOrder(copy.Path, conditions, new(RemoveLocation: copy.RemoveLocation));
-        return await uploader.CopyAsync(context, copy.Source, order with { AllowsUndecodable = copy.AllowUndecodable });
+        var conditions = ReadConditions(call, copy.Overwrite);
+        if (!conditions.IsSuccess) return conditions.Error;
+        var order = new UploadOrder(copy.Path, conditions.Value, new(RemoveLocation: copy.RemoveLocation));
+        order = order with { AllowsUndecodable = copy.AllowUndecodable };
+        return OriginalResponse.From(await uploader.CopyAsync(call, copy.Source, order));
     }
 
     // Without the read scope, a key could move a private image to a path that is served without signatures.
-    private async Task<Problem?> MoveAsync(HttpContext context, MoveOriginalRequest move) =>
-        ReadConditions(context, move.Overwrite, out var conditions)
-        ?? CallerGate.Check(context, KeyScopes.OriginalsRead)
-        ?? CallerGate.Check(context, KeyScopes.OriginalsDelete)
-        ?? await MoveFileAsync(context, move, conditions);
+    public async Task<ApiResponse> MoveAsync(ApiRequest call, MoveOriginalRequest move)
+    {
+        var conditions = ReadConditions(call, move.Overwrite);
+        if (!conditions.IsSuccess) return conditions.Error;
+        return CallerGate.Check(call.Context, KeyScopes.OriginalsRead)
+            ?? CallerGate.Check(call.Context, KeyScopes.OriginalsDelete)
+            ?? await MoveFileAsync(call, move, conditions.Value);
+    }
+
+    // The conditional headers refer to the new path, as they do in an upload.
+    private static Result<WriteConditions, Problem> ReadConditions(ApiRequest call, bool overwrite)
+    {
+        var conditions = OriginalRequest.ReadConditions(call.Http.Headers);
+        if (!conditions.IsSuccess || overwrite) return conditions;
+        return conditions.Value with { IfNoneMatch = [WriteConditions.Any] };
+    }
 
     // The file is copied because the sweep assumes that a file stays at the path that its upload announced.
-    private async Task<Problem?> MoveFileAsync(
-        HttpContext context, MoveOriginalRequest move, WriteConditions conditions)
+    private async Task<ApiResponse> MoveFileAsync(ApiRequest call, MoveOriginalRequest move, WriteConditions conditions)
     {
-        var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
-        var (library, request) = (libraries.Select(caller), OriginalRequest.HashIdempotencyKey(context.Request));
+        var (caller, aborted) = (call.Caller, call.RequestAborted);
+        var (library, request) = (libraries.Select(caller), OriginalRequest.HashIdempotencyKey(call.Http));
         var source = await library.FindAsync(caller.Tenant, OriginalPath.FromSource(move.Source)!, aborted);
         var from = request is null ? null : OriginalRequest.Hash(move.Source);
         if (request is not null && await library.FindAsync(caller.Tenant, move.Path, aborted) is { } moved
             && moved.Request == request)
         {
-            return await RepeatMoveAsync(context, moved, from, hasSource: source is not null);
+            return RepeatMove(moved, from, hasSource: source is not null);
         }
         source ??= await new PathFallback(library, caller.Tenant, aborted).FindSourceAsync(move);
         if (source is null) return Problem.Create(OriginalProblems.NotFound);
-        using var admitted = gate.Enter(caller, Lane.Bulk, source.Bytes, AdmissionGate.UnlimitedWait, out var refusal);
-        if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
+        var admission = gate.Enter(caller, Lane.Bulk, source.Bytes, AdmissionGate.UnlimitedWait);
+        if (!admission.IsSuccess) return admission.Error;
+        using var admitted = admission.Value;
+        if (admitted.Pin() is { } shed) return shed;
         var upload = OriginalUpload.From(source, move.Path, await library.ReadAsync(caller.Tenant, source, aborted));
         upload = upload with { MovedFrom = source, Request = request, MoveSource = from };
-        return await writer.PutAsync(context, upload, conditions, claim: null);
+        return OriginalResponse.From(await writer.PutAsync(call, upload, conditions, claim: null));
     }
 
-    private static async Task<Problem?> RepeatMoveAsync(
-        HttpContext context, StoredOriginal moved, string? from, bool hasSource)
+    private static ApiResponse RepeatMove(StoredOriginal moved, string? from, bool hasSource)
     {
         // Release 0.4 does not record the source of a move.
         var isRetry = moved.MoveSource is null ? !hasSource : moved.MoveSource == from;
-        if (!isRetry) return Problem.Create(ProblemKinds.IdempotencyMismatch);
-        await OriginalResponse.SendAsync(context, moved, isNew: false);
-        return null;
+        return isRetry ? OriginalResponse.From(moved) : Problem.Create(ProblemKinds.IdempotencyMismatch);
     }
 }
 

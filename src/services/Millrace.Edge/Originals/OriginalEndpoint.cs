@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
-using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
 using Millrace.Originals;
@@ -12,70 +11,68 @@ namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>PUT</c>, <c>GET</c>, <c>HEAD</c> and <c>DELETE /v1/originals/{path}</c>.</summary>
 internal sealed partial class OriginalEndpoint(
-    ApiErrorHandler errors, OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer,
-    IResponseBodyWriter body, ILogger<OriginalEndpoint> log)
+    OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer, IResponseBodyWriter body,
+    ILogger<OriginalEndpoint> log)
 {
     public const string AllowUndecodableName = "allowUndecodable";
 
-    public Task PutAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandlePutAsync);
-
-    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandleGetAsync);
-
-    public Task DeleteAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, HandleDeleteAsync);
-
-    private async Task<Problem?> HandlePutAsync(HttpContext context)
+    public async Task<ApiResponse> PutAsync(ApiRequest call)
     {
-        if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
+        var target = OriginalRequest.Read(call.Context);
+        if (!target.IsSuccess) return target.Error;
+        var (path, conditions) = target.Value;
 
         // An ETag comes from a read, so it can refer to the NFC form of the path. Other uploads use the exact path.
-        if (conditions.IfMatch is not null) path = await CreateFallback(context).ResolveAsync(path);
-        if (ReadFlag(context, UploadRules.RemoveLocationName) is not { } removesLocation)
+        if (conditions.IfMatch is not null) path = await CreateFallback(call).ResolveAsync(path);
+        if (ReadFlag(call, UploadRules.RemoveLocationName) is not { } removesLocation)
             return OriginalRequest.BadParameter(UploadRules.RemoveLocationName, "true or false");
-        if (ReadFlag(context, AllowUndecodableName) is not { } allowsUndecodable)
+        if (ReadFlag(call, AllowUndecodableName) is not { } allowsUndecodable)
             return OriginalRequest.BadParameter(AllowUndecodableName, "true or false");
         var order = new UploadOrder(path, conditions, new(RemoveLocation: removesLocation));
-        return await uploader.UploadAsync(context, order with { AllowsUndecodable = allowsUndecodable });
+        var write = await uploader.UploadAsync(call, order with { AllowsUndecodable = allowsUndecodable });
+        return OriginalResponse.From(write);
     }
 
     // Returns null if the value is invalid.
-    private static bool? ReadFlag(HttpContext context, string name)
+    private static bool? ReadFlag(ApiRequest call, string name)
     {
-        var text = (string?)context.Request.Query[name] ?? bool.FalseString;
+        var text = call.GetQueryValue(name) ?? bool.FalseString;
         return bool.TryParse(text, out var value) ? value : null;
     }
 
-    private async Task<Problem?> HandleDeleteAsync(HttpContext context)
+    public async Task<ApiResponse> DeleteAsync(ApiRequest call)
     {
-        if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
-        path = await CreateFallback(context).ResolveDeletionAsync(path, conditions);
-        return await writer.DeleteAsync(context, path, conditions);
+        var target = OriginalRequest.Read(call.Context);
+        if (!target.IsSuccess) return target.Error;
+        var (path, conditions) = target.Value;
+        path = await CreateFallback(call).ResolveDeletionAsync(path, conditions);
+        return await writer.DeleteAsync(call.Caller, path, conditions) ?? ApiResponse.NoContent;
     }
 
-    private PathFallback CreateFallback(HttpContext context)
-    {
-        var caller = AuthenticatedCaller.From(context).Caller;
-        return new(libraries.Select(caller), caller.Tenant, context.RequestAborted);
-    }
+    private PathFallback CreateFallback(ApiRequest call) =>
+        new(libraries.Select(call.Caller), call.Tenant, call.RequestAborted);
 
-    private async Task<Problem?> HandleGetAsync(HttpContext context)
+    public async Task<ApiResponse> GetAsync(ApiRequest call)
     {
-        if (OriginalRequest.Read(context, out var path, out var conditions) is { } invalid) return invalid;
-        var caller = AuthenticatedCaller.From(context).Caller;
-        var library = libraries.Select(caller);
-        if (await library.ResolveAsync(caller.Tenant, path, context.RequestAborted) is not { } original)
+        var target = OriginalRequest.Read(call.Context);
+        if (!target.IsSuccess) return target.Error;
+        var (path, conditions) = target.Value;
+        var library = libraries.Select(call.Caller);
+        if (await library.ResolveAsync(call.Tenant, path, call.RequestAborted) is not { } original)
             return Problem.Create(OriginalProblems.NotFound);
         if (!conditions.IsUnchanged(original)) return OriginalResponse.PreconditionFailed(original);
         if (conditions.IfNoneMatch is not { } known || !WriteConditions.Matches(known, original))
-            return await SendAsync(context, library, caller.Tenant, original);
-        SetValidators(context.Response, original);
-        context.Response.StatusCode = StatusCodes.Status304NotModified;
-        return null;
+            return await SendAsync(call, library, call.Tenant, original);
+        SetValidators(call.Context.Response, original);
+        call.Context.Response.StatusCode = StatusCodes.Status304NotModified;
+        return ApiResponse.Written;
     }
 
-    private async Task<Problem?> SendAsync(
-        HttpContext context, OriginalLibrary library, string tenant, StoredOriginal original)
+    private async Task<ApiResponse> SendAsync(
+        ApiRequest call, OriginalLibrary library, string tenant, StoredOriginal original)
     {
-        var (response, range) = (context.Response, RequestedRange.Read(context.Request, original.ETag, original.Bytes));
+        var response = call.Context.Response;
+        var range = RequestedRange.Read(call.Http, original.ETag, original.Bytes);
         if (range.IsUnsatisfiable)
         {
             response.Headers.ContentRange = new ContentRangeHeaderValue(original.Bytes).ToString();
@@ -84,21 +81,21 @@ internal sealed partial class OriginalEndpoint(
 
         // The file is read twice, because the status cannot change once the body has started. For less than half of
         // the file, only its size is verified.
-        var isHead = HttpMethods.IsHead(context.Request.Method);
+        var isHead = HttpMethods.IsHead(call.Http.Method);
         var isTrusted = isHead || (range.Bytes?.Length < original.Bytes / 2
-            && await library.HasFileAsync(tenant, original, context.RequestAborted));
-        if (!isTrusted && await library.FindDamageAsync(tenant, original, context.RequestAborted) is { } damage)
+            && await library.HasFileAsync(tenant, original, call.RequestAborted));
+        if (!isTrusted && await library.FindDamageAsync(tenant, original, call.RequestAborted) is { } damage)
         {
             LogDamaged(damage);
             return Problem.Create(OriginalProblems.Corrupt);
         }
         await using var file =
-            isHead ? null : await library.OpenAsync(tenant, original, range.Bytes, context.RequestAborted);
+            isHead ? null : await library.OpenAsync(tenant, original, range.Bytes, call.RequestAborted);
         SetValidators(response, original);
         response.Headers.AcceptRanges = "bytes";
         range.SetContentHeaders(response, original.ContentType, original.Bytes);
-        if (file is not null) await body.CopyAsync(context, tenant, file);
-        return null;
+        if (file is not null) await body.CopyAsync(call.Context, tenant, file);
+        return ApiResponse.Written;
     }
 
     private static void SetValidators(HttpResponse response, StoredOriginal original)

@@ -1,8 +1,8 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Api;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Originals;
-using Millrace.Web.OpenApi;
 using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Originals;
@@ -118,8 +118,7 @@ internal static class OriginalOperations
             Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
             Query("search", "Text in the file name, ignoring case and accents. A request examines at most "
                 + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
-            DescribeLimit(),
-            Query("cursor", "The value of 'next' from the previous response."),
+            .. OriginalListEndpoint.Pages.Describe("entries"),
         ],
         Problems = [.. KeyProblems, .. CommonProblems],
     };
@@ -128,21 +127,18 @@ internal static class OriginalOperations
         "signOriginalUpload", "Create a URL to which a browser can upload an original",
         new Response(200, "The signed URL.", typeof(SignedUploadDto)))
     {
-        Body = RecordSchemas.Request<SignUploadRequest>,
         Problems = [.. KeyProblems, OriginalProblems.BadPath, .. CommonProblems],
     };
 
     public static Operation Copy => new("copyOriginal", "Copy an original, or store an image from a URL", Stored)
     {
         Parameters = [.. DescribeConditions(), DescribeIdempotencyKey()],
-        Body = RecordSchemas.Request<CopyOriginalRequest>,
         Problems = [.. ProblemKinds.ForNamedSource, .. Put.Problems],
     };
 
     public static Operation Move => new("moveOriginal", "Give an original another path, atomically", Stored)
     {
         Parameters = [.. DescribeConditions(), DescribeIdempotencyKey()],
-        Body = RecordSchemas.Request<MoveOriginalRequest>,
         Problems =
         [
             .. LookupProblems, ProblemKinds.LaneNotAllowed, ProblemKinds.IdempotencyMismatch,
@@ -155,7 +151,6 @@ internal static class OriginalOperations
         "deleteOriginals", $"Delete up to {OriginalWriter.DeletionsMax} originals whose paths start with a prefix",
         new Response(200, "The number of deleted originals.", typeof(OriginalDeletionDto)))
     {
-        Body = RecordSchemas.Request<DeleteOriginalsRequest>,
         Problems = [.. KeyProblems, .. CommonProblems],
     };
 
@@ -164,13 +159,8 @@ internal static class OriginalOperations
         Found(200, "The original, whose ETag is unchanged.") with { Type = typeof(OriginalDto) })
     {
         Parameters = DescribeConditions(),
-        Body = RecordSchemas.Request<SetFocalPointRequest>,
         Problems = [.. LookupProblems, .. CommonProblems],
     };
-
-    public static OpenApiParameter DescribeLimit() => Query(
-        "limit", $"Maximum number of entries to return. Range: 1 to {OriginalListEndpoint.LimitMax}. "
-        + $"Default: {OriginalListEndpoint.LimitDefault}.", Integer());
 
     private static Operation Lookup(string name, string summary, params Response[] responses) =>
         new(name, summary, responses)

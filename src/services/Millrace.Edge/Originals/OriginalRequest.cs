@@ -1,8 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.RegularExpressions;
-using System.Text.Unicode;
-using System.Web;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
@@ -11,41 +8,38 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
+using Millrace.Imaging.Text;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
 
 /// <summary>Reads the path and the conditions of a request for one original.</summary>
-internal static partial class OriginalRequest
+internal static class OriginalRequest
 {
     /// <summary>The path of the collection.</summary>
     public const string Path = "/v1/originals";
 
     /// <summary>Returns an error if the path or a conditional header is invalid.</summary>
-    public static Problem? Read(HttpContext context, out string path, out WriteConditions conditions)
+    public static Result<OriginalTarget, Problem> Read(HttpContext context)
     {
-        var badConditions = ReadConditions(context.Request.Headers, out conditions);
         // The route value is unusable: Kestrel removes dot segments, and does not distinguish %2F from %252F.
-        var decoded = DecodePath(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
-        path = decoded ?? "";
+        var path = DecodePath(context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         RequestLogData.From(context).Source = OriginalPath.SourcePrefix + path;
-        var reason = decoded is null
-            ? "The path is not percent-encoded UTF-8. Write a percent sign as %25."
-            : OriginalPath.Check(path);
-        return reason is null ? badConditions : BadPath(reason);
+        if (path is null) return BadPath("The path is not percent-encoded UTF-8. Write a percent sign as %25.");
+        if (CheckPath(path) is { } badPath) return badPath;
+        var conditions = ReadConditions(context.Request.Headers);
+        return conditions.IsSuccess ? new OriginalTarget(path, conditions.Value) : conditions.Error;
     }
 
     /// <summary>Returns an error if <c>If-Match</c> or <c>If-None-Match</c> is malformed.</summary>
-    public static Problem? ReadConditions(IHeaderDictionary headers, out WriteConditions conditions)
+    public static Result<WriteConditions, Problem> ReadConditions(IHeaderDictionary headers)
     {
-        conditions = WriteConditions.None;
         if (!TryReadTags(headers.IfMatch, allowsWeak: false, out var match)) return BadTags(HeaderNames.IfMatch);
         if (!TryReadTags(headers.IfNoneMatch, allowsWeak: true, out var none)) return BadTags(HeaderNames.IfNoneMatch);
 
         // RFC 9110 requires an invalid date to be ignored.
         var hasDate = HeaderUtilities.TryParseDate(headers.IfUnmodifiedSince.ToString(), out var since);
-        conditions = new() { IfMatch = match, IfNoneMatch = none, IfUnmodifiedSince = hasDate ? since : null };
-        return null;
+        return new WriteConditions { IfMatch = match, IfNoneMatch = none, IfUnmodifiedSince = hasDate ? since : null };
     }
 
     public static Problem? CheckPath(string path) => OriginalPath.Check(path) is { } reason ? BadPath(reason) : null;
@@ -67,19 +61,15 @@ internal static partial class OriginalRequest
             Allowed = allowed,
         };
 
-    /// <summary>Returns the URL path of an original.</summary>
-    public static string GetUrl(PathString root, string path) =>
-        $"{root}{Path}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
+    /// <summary>Returns the URL path of an original, relative to the path base.</summary>
+    public static string GetUrl(string path) => $"{Path}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
 
     private static string? DecodePath(string target)
     {
         target = target.Split('?')[0];
         var start = target.IndexOf(Path + "/", StringComparison.OrdinalIgnoreCase);
         var encoded = start < 0 ? "" : target[(start + Path.Length + 1)..];
-        if (StrayPercentSign().IsMatch(encoded)) return null;
-        // A plus sign stands for a space only in a query.
-        var bytes = HttpUtility.UrlDecodeToBytes(encoded.Replace("+", "%2B", StringComparison.Ordinal));
-        return Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : null;
+        return PercentEncoding.Decode(encoded);
     }
 
     private static bool TryReadTags(StringValues header, bool allowsWeak, out IReadOnlyList<string>? tags)
@@ -93,7 +83,6 @@ internal static partial class OriginalRequest
 
     private static Problem BadTags(string header) =>
         BadParameter(header, "* or a list of ETags, each in double quotes") with { ClosesConnection = true };
-
-    [GeneratedRegex("%(?![0-9A-Fa-f]{2})")]
-    private static partial Regex StrayPercentSign();
 }
+
+internal sealed record OriginalTarget(string Path, WriteConditions Conditions);

@@ -6,7 +6,7 @@ using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
 
-/// <summary>Writes the API representation of originals, and creates the errors for rejected writes.</summary>
+/// <summary>Creates the API representation of originals, and the errors for rejected writes.</summary>
 internal static class OriginalResponse
 {
     public static Problem PathInUse { get; } = Problem.Create(
@@ -19,14 +19,17 @@ internal static class OriginalResponse
             RetryAfter = TimeSpan.FromSeconds(5),
         };
 
-    /// <summary>Responds to a successful upload.</summary>
-    public static Task SendAsync(HttpContext context, StoredOriginal original, bool isNew)
+    /// <summary>Returns 201 if a write created the original, 200 if it replaced one, or its error.</summary>
+    public static ApiResponse From(Result<WriteResult, Problem> write)
     {
-        context.Response.Headers.ETag = original.ETag;
-        if (isNew) context.Response.Headers.Location = OriginalRequest.GetUrl(context.Request.PathBase, original.Path);
-        return ApiJson.SendAsync(
-            context, ToDto(original), isNew ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        if (!write.IsSuccess) return write.Error;
+        var original = write.Value.After!;
+        if (write.Value.Before is not null) return From(original);
+        return From(original, StatusCodes.Status201Created) with { Location = OriginalRequest.GetUrl(original.Path) };
     }
+
+    public static ApiResponse From(StoredOriginal original, int status = StatusCodes.Status200OK) =>
+        ApiResponse.Json(ToDto(original), status) with { ETag = original.ETag };
 
     public static OriginalDto ToDto(StoredOriginal original) => new(
         original.Path, original.Source, original.Bytes, original.Sha256, original.ETag, original.Format,

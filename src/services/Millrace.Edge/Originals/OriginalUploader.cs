@@ -1,11 +1,9 @@
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Originals;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
-using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
@@ -21,55 +19,54 @@ internal sealed class OriginalUploader(
     OriginalWriter writer, BodyReader body, AdmissionGate gate, UploadCheck check, OriginalLibraries libraries,
     NamedSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
 {
-    /// <summary>Stores the request body for the authenticated caller and responds, or returns an error.</summary>
-    public async Task<Problem?> UploadAsync(HttpContext context, UploadOrder order)
+    /// <summary>Stores the request body for the authenticated caller.</summary>
+    public async Task<Result<WriteResult, Problem>> UploadAsync(ApiRequest call, UploadOrder order)
     {
-        var (media, length) = (MediaKinds.From(context.Request), context.Request.ContentLength);
+        var (media, length) = (MediaKinds.From(call.Http), call.Http.ContentLength);
         if (media == MediaKind.Unsupported)
             return Problem.Create(ProblemKinds.UnsupportedMediaType) with { ClosesConnection = true };
         if (media == MediaKind.Raw && length > order.BytesMax) return HashedBuffer.TooManyBytes(order.BytesMax);
-        using var admitted = gate.Enter(
-            AuthenticatedCaller.From(context).Caller, Lane.Bulk, length ?? HashedBuffer.InitialBytes,
-            AdmissionGate.UnlimitedWait, out var refusal);
-        if (admitted is null) return refusal;
-        using var digests = new BodyDigests(context.Request);
-        var reading = await body.ReadAsync(context, media, admitted, order.BytesMax);
+        var bytes = length ?? HashedBuffer.InitialBytes;
+        var admission = gate.Enter(call.Caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait);
+        if (!admission.IsSuccess) return admission.Error;
+        using var admitted = admission.Value;
+        using var digests = new BodyDigests(call.Http);
+        var reading = await body.ReadAsync(call.Context, media, admitted, order.BytesMax);
+        if (!reading.IsSuccess) return reading.Error;
         using var upload = reading.Value;
-        if (upload is null) return reading.Error;
         if (!digests.Match()) return Problem.Create(OriginalProblems.DigestMismatch);
-        return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
+        return admitted.Pin() ?? await StoreAsync(call, order, upload, admitted.Limits);
     }
 
-    /// <summary>Stores any image that a job could name as its source and responds, or returns an error.</summary>
-    public async Task<Problem?> CopyAsync(HttpContext context, string source, UploadOrder order)
+    /// <summary>Stores any image that a job could name as its source.</summary>
+    public async Task<Result<WriteResult, Problem>> CopyAsync(ApiRequest call, string source, UploadOrder order)
     {
-        using var admitted = gate.Enter(
-            AuthenticatedCaller.From(context).Caller, Lane.Bulk, HashedBuffer.InitialBytes,
-            AdmissionGate.UnlimitedWait, out var refusal);
-        if (admitted is null) return refusal;
-        using var deadline = new RequestDeadline(
-            convert.Value.BodyTimeout, time, context.RequestAborted, admitted.Shed);
-        var reading = await sources.ReadAsync(context, source, admitted, deadline);
+        var admission = gate.Enter(call.Caller, Lane.Bulk, HashedBuffer.InitialBytes, AdmissionGate.UnlimitedWait);
+        if (!admission.IsSuccess) return admission.Error;
+        using var admitted = admission.Value;
+        using var deadline = new RequestDeadline(convert.Value.BodyTimeout, time, call.RequestAborted, admitted.Shed);
+        var reading = await sources.ReadAsync(call.Context, source, admitted, deadline);
+        if (!reading.IsSuccess) return reading.Error;
         using var upload = reading.Value;
-        if (upload is null) return reading.Error;
         order = order with { IsCopyOfOriginal = OriginalPath.FromSource(source) is not null };
-        return admitted.Pin() ?? await StoreAsync(context, order, upload, admitted.Limits);
+        return admitted.Pin() ?? await StoreAsync(call, order, upload, admitted.Limits);
     }
 
-    private async Task<Problem?> StoreAsync(HttpContext context, UploadOrder order, Upload upload, ImageLimits limits)
+    private async Task<Result<WriteResult, Problem>> StoreAsync(
+        ApiRequest call, UploadOrder order, Upload upload, ImageLimits limits)
     {
         var probed = Probe(upload, limits, order.Rules);
-        if (!probed.IsSuccess) return CurlHint.Append(context.Request, probed.Error);
+        if (!probed.IsSuccess) return CurlHint.Append(call.Http, probed.Error)!;
         if (order.Rules.RemoveLocation) upload.RemoveLocation();
-        var isStored = order.IsCopyOfOriginal || await IsStoredAsync(context, order.Path, upload);
-        var verdict = isStored ? UploadVerdict.Decodable : await check.RunAsync(context, upload, probed.Value, limits);
-        if (!verdict.IsSuccess) return CurlHint.Append(context.Request, verdict.Error);
-        var request = OriginalRequest.HashIdempotencyKey(context.Request);
+        var isStored = order.IsCopyOfOriginal || await IsStoredAsync(call, order.Path, upload);
+        var verdict = isStored ? UploadVerdict.Decodable : await check.RunAsync(call, upload, probed.Value, limits);
+        if (!verdict.IsSuccess) return CurlHint.Append(call.Http, verdict.Error)!;
+        var request = OriginalRequest.HashIdempotencyKey(call.Http);
         var original = Describe(order.Path, upload, probed.Value) with { Request = request };
         var reason = order.AllowsUndecodable ? null : verdict.Value.UndecodableReason;
         var conditions = order.Conditions with { MayReplace = reason is null };
-        var problem = await writer.PutAsync(context, original, conditions, order.Claim);
-        return problem?.Kind == OriginalProblems.Undecodable ? Problem.Create(problem.Kind, reason!) : problem;
+        var write = await writer.PutAsync(call, original, conditions, order.Claim);
+        return write.Error?.Kind == OriginalProblems.Undecodable ? Problem.Create(write.Error.Kind, reason!) : write;
     }
 
     private static Result<ImageHeader, Problem> Probe(Upload upload, ImageLimits limits, UploadRules rules)
@@ -82,10 +79,9 @@ internal sealed class OriginalUploader(
         return source.Header!;
     }
 
-    private async Task<bool> IsStoredAsync(HttpContext context, string path, Upload upload)
+    private async Task<bool> IsStoredAsync(ApiRequest call, string path, Upload upload)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
-        var current = await libraries.Select(caller).FindAsync(caller.Tenant, path, context.RequestAborted);
+        var current = await libraries.Select(call.Caller).FindAsync(call.Tenant, path, call.RequestAborted);
         return current?.Sha256 == Convert.ToHexStringLower(upload.SourceHash);
     }
 

@@ -1,12 +1,11 @@
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Imaging.Transforms;
 using Millrace.Originals;
@@ -14,8 +13,8 @@ using Millrace.Originals;
 namespace Millrace.Edge.Originals;
 
 /// <summary>
-/// Stores, changes or deletes one of the caller's originals and responds, or returns an error. A write is not canceled
-/// if the client disconnects, so that its purge and its log entry are not lost.
+/// Stores, changes or deletes one of the caller's originals. A write is not canceled if the client disconnects, so
+/// that its purge and its log entry are not lost.
 /// </summary>
 internal sealed partial class OriginalWriter(
     OriginalLibraries libraries, OriginalPurger purger, IOptions<OriginalsOptions> options,
@@ -28,10 +27,10 @@ internal sealed partial class OriginalWriter(
     private static readonly ParallelOptions Deletions = new() { MaxDegreeOfParallelism = 64 };
 
     /// <param name="claim">The claim of a single-use upload URL, or null.</param>
-    public async Task<Problem?> PutAsync(
-        HttpContext context, OriginalUpload upload, WriteConditions conditions, UploadClaim? claim)
+    public async Task<Result<WriteResult, Problem>> PutAsync(
+        ApiRequest call, OriginalUpload upload, WriteConditions conditions, UploadClaim? claim)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
+        var caller = call.Caller;
         var library = libraries.Select(caller);
         var limited = AddLimits(conditions, caller);
         var result = await StoreAsync(caller, limited, () => claim is null
@@ -39,11 +38,10 @@ internal sealed partial class OriginalWriter(
             : claim.PutAsync(library, caller.Tenant, upload, limited));
         if (!result.IsSuccess) return await ExplainAsync(caller, result.Error);
         if (result.Value.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
-        await OriginalResponse.SendAsync(context, result.Value.After!, isNew: result.Value.Before is null);
-        return null;
+        return result;
     }
 
-    /// <summary>Restores an entry of the trash without responding.</summary>
+    /// <summary>Restores an entry of the trash.</summary>
     public async Task<Result<WriteResult, Problem>> RestoreAsync(
         Caller caller, TrashedOriginal entry, string path, bool overwrite, CancellationToken cancellationToken)
     {
@@ -63,34 +61,28 @@ internal sealed partial class OriginalWriter(
     }
 
     // The cache key of a crop contains the focal point, so nothing has to be purged.
-    public async Task<Problem?> SetFocalPointAsync(
-        HttpContext context, string path, FocalPoint? point, WriteConditions conditions)
+    public async Task<Result<WriteResult, Problem>> SetFocalPointAsync(
+        Caller caller, string path, FocalPoint? point, WriteConditions conditions)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
         conditions = AddLimits(conditions, caller);
         var result = await libraries.Select(caller)
             .SetFocalPointAsync(caller.Tenant, path, point, conditions, CancellationToken.None);
-        if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
-        await OriginalResponse.SendAsync(context, result.After!, isNew: false);
-        return null;
+        return OriginalResponse.ToProblem(result, conditions) is { } rejected ? rejected : result;
     }
 
-    public async Task<Problem?> DeleteAsync(HttpContext context, string path, WriteConditions conditions)
+    public async Task<Problem?> DeleteAsync(Caller caller, string path, WriteConditions conditions)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
         var result = await libraries.Select(caller)
             .DeleteAsync(caller.Tenant, path, AddLimits(conditions, caller), CancellationToken.None);
         if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
         Retire(caller, "deleted", result.Before!);
-        context.Response.StatusCode = StatusCodes.Status204NoContent;
         return null;
     }
 
-    public async Task<Problem?> DeletePrefixAsync(HttpContext context, string prefix)
+    public async Task<OriginalDeletionDto> DeletePrefixAsync(Caller caller, string prefix, CancellationToken aborted)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
         var (library, conditions, deleted) = (libraries.Select(caller), AddLimits(WriteConditions.None, caller), 0);
-        var page = await library.ListAsync(caller.Tenant, new(prefix, null, DeletionsMax), context.RequestAborted);
+        var page = await library.ListAsync(caller.Tenant, new(prefix, null, DeletionsMax), aborted);
         await Parallel.ForEachAsync(page.Originals, Deletions, async (original, _) =>
         {
             var result = await library.DeleteAsync(caller.Tenant, original.Path, conditions, CancellationToken.None);
@@ -98,8 +90,7 @@ internal sealed partial class OriginalWriter(
             Retire(caller, "deleted", result.Before!);
             Interlocked.Increment(ref deleted);
         });
-        await ApiJson.SendAsync(context, new OriginalDeletionDto(deleted, page.Next is not null));
-        return null;
+        return new(deleted, page.Next is not null);
     }
 
     private async Task<Result<WriteResult, Problem>> StoreAsync(

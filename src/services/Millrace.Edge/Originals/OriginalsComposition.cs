@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
 using Millrace.Originals;
@@ -12,6 +13,8 @@ namespace Millrace.Edge.Originals;
 /// <summary>Adds stored originals to an edge.</summary>
 public static class OriginalsComposition
 {
+    private const string Root = OriginalRequest.Path;
+
     /// <summary>
     /// Registers the services. Requires <c>AddEdgeJobs</c>. A registered
     /// <see cref="SharedOriginalsStore"/> is used in addition to the edge's object store.
@@ -21,7 +24,7 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
-        services.AddSingleton<OriginalActions>().AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
+        services.AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
@@ -43,56 +46,59 @@ public static class OriginalsComposition
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<OriginalEndpoint>() is not { } original) return;
-        const string one = OriginalRequest.Path + "/{**path}";
-        var (list, sign, signed) = (
-            services.GetRequiredService<OriginalListEndpoint>(), services.GetRequiredService<SignUploadEndpoint>(),
-            services.GetRequiredService<SignedUploadEndpoint>());
-        routes.Map("GET HEAD", OriginalRequest.Path, OriginalOperations.ListOriginals, list.HandleAsync)
-            .Requires(KeyScopes.OriginalsRead);
-        routes.Map("GET", one, OriginalOperations.Get, original.GetAsync).Requires(KeyScopes.OriginalsRead);
+        const string one = Root + "/{**path}";
+        var api = new ApiRoutes(routes, ApiCall.Originals);
+        var list = services.GetRequiredService<OriginalListEndpoint>();
         var preview = services.GetRequiredService<PreviewEndpoint>();
-        routes.Map("GET", OriginalRequest.Path + ":preview", OriginalOperations.Preview, preview.HandleAsync)
+        api.Map("GET HEAD", Root, OriginalOperations.ListOriginals, list.HandleAsync).Requires(KeyScopes.OriginalsRead);
+        api.Map("GET", one, OriginalOperations.Get, original.GetAsync).Requires(KeyScopes.OriginalsRead);
+        api.Map("GET", Root + ":preview", OriginalOperations.Preview, preview.HandleAsync)
             .Requires(KeyScopes.OriginalsRead);
 
         // Conditional writes and deletions need the ETag.
-        routes.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).Requires(KeyScopes.Originals);
-        routes.Map("PUT", one, OriginalOperations.Put, original.PutAsync).Requires(KeyScopes.OriginalsWrite);
-        routes.Map("DELETE", one, OriginalOperations.Delete, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
-        routes.Map("POST", SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
+        api.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).Requires(KeyScopes.Originals);
+        api.Map("PUT", one, OriginalOperations.Put, original.PutAsync).Requires(KeyScopes.OriginalsWrite);
+        api.Map("DELETE", one, OriginalOperations.Delete, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
+        var sign = services.GetRequiredService<SignUploadEndpoint>();
+        var signed = services.GetRequiredService<SignedUploadEndpoint>();
+        api.Post<SignUploadRequest>(SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
             .Requires(KeyScopes.OriginalsWrite);
-        routes.Map("PUT", SignedUploadEndpoint.Path, OriginalOperations.PutSigned, signed.HandleAsync).AllowAnonymous();
-        MapActions(routes, services.GetRequiredService<OriginalActionsEndpoint>());
-        MapTrash(routes, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
+        api.Map("PUT", SignedUploadEndpoint.Path, OriginalOperations.PutSigned, signed.HandleAsync).AllowAnonymous();
+        MapActions(api, services.GetRequiredService<OriginalActionsEndpoint>());
+        MapTrash(api, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
     }
 
-    private static void MapActions(IEndpointRouteBuilder routes, OriginalActionsEndpoint actions)
+    private static void MapActions(ApiRoutes api, OriginalActionsEndpoint actions)
     {
-        routes.Map("POST", OriginalRequest.Path + ":copy", OriginalOperations.Copy, actions.CopyAsync)
+        api.Post<CopyOriginalRequest>(Root + ":copy", OriginalOperations.Copy, actions.CopyAsync)
             .Requires(KeyScopes.OriginalsWrite);
-        routes.Map("POST", OriginalRequest.Path + ":move", OriginalOperations.Move, actions.MoveAsync)
+        api.Post<MoveOriginalRequest>(Root + ":move", OriginalOperations.Move, actions.MoveAsync)
             .Requires(KeyScopes.OriginalsWrite);
-        routes.Map(
-            "POST", OriginalRequest.Path + ":delete-prefix", OriginalOperations.DeletePrefix, actions.DeletePrefixAsync)
+        api.Post<DeleteOriginalsRequest>(
+            Root + ":delete-prefix", OriginalOperations.DeletePrefix, actions.DeletePrefixAsync)
             .Requires(KeyScopes.OriginalsDelete);
-        routes.Map(
-            "POST", OriginalRequest.Path + ":set-focal-point", OriginalOperations.SetFocalPoint,
-            actions.SetFocalPointAsync).Requires(KeyScopes.OriginalsWrite);
+        api.Post<SetFocalPointRequest>(
+            Root + ":set-focal-point", OriginalOperations.SetFocalPoint, actions.SetFocalPointAsync)
+            .Requires(KeyScopes.OriginalsWrite);
     }
 
-    private static void MapTrash(IEndpointRouteBuilder routes, TrashEndpoint trash, RestoreEndpoint restore)
+    private static void MapTrash(ApiRoutes api, TrashEndpoint trash, RestoreEndpoint restore)
     {
-        const string path = OriginalRequest.Path;
-        routes.Map("GET HEAD", path + ":trash", TrashOperations.ListTrash, trash.ListAsync)
+        api.Map("GET HEAD", Root + ":trash", TrashOperations.ListTrash, trash.ListAsync)
             .Requires(KeyScopes.OriginalsRead);
-        routes.Map("POST", path + ":restore", TrashOperations.Restore, restore.RestoreAsync)
+
+        // Without the read scope, a key could publish a deleted image again, and read it through an unsigned URL.
+        api.Post<RestoreOriginalRequest>(
+            Root + ":restore", TrashOperations.Restore, restore.RestoreAsync, alsoRequires: KeyScopes.OriginalsRead)
             .Requires(KeyScopes.OriginalsWrite);
-        routes.Map("POST", path + ":restore-prefix", TrashOperations.RestorePrefix, restore.RestorePrefixAsync)
-            .Requires(KeyScopes.OriginalsWrite);
-        routes.Map("POST", path + ":empty-trash", TrashOperations.Empty, trash.EmptyAsync)
+        api.Post<RestoreOriginalsRequest>(
+            Root + ":restore-prefix", TrashOperations.RestorePrefix, restore.RestorePrefixAsync,
+            alsoRequires: KeyScopes.OriginalsRead).Requires(KeyScopes.OriginalsWrite);
+        api.Post<EmptyTrashRequest>(Root + ":empty-trash", TrashOperations.Empty, trash.EmptyAsync)
             .Requires(KeyScopes.OriginalsDelete);
 
         // A shorter period deletes entries.
-        routes.Map("POST", path + ":configure-trash", TrashOperations.Configure, trash.ConfigureAsync)
+        api.Post<ConfigureTrashRequest>(Root + ":configure-trash", TrashOperations.Configure, trash.ConfigureAsync)
             .Requires(KeyScopes.OriginalsDelete);
     }
 }

@@ -20,8 +20,7 @@ namespace Millrace.Edge.Originals;
 /// Handles <c>GET /v1/originals:preview</c>. A preview is cached, purged and metered like the result of an image URL,
 /// but is authorized by an API key, and does not depend on the tenant's dialects and presets.
 /// </summary>
-internal sealed class PreviewEndpoint(
-    ApiErrorHandler errors, OriginalLibraries libraries, ImageUrlHandler images, ImageLimits limits)
+internal sealed class PreviewEndpoint(OriginalLibraries libraries, ImageUrlHandler images, ImageLimits limits)
 {
     private static readonly Dictionary<string, Transform> Sizes = new(StringComparer.Ordinal)
     {
@@ -29,20 +28,19 @@ internal sealed class PreviewEndpoint(
         ["large"] = TransformParser.Parse("width=1600&height=1200&format=webp&frames=1").Value!.Transform,
     };
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, ServeAsync);
-
-    private async Task<Problem?> ServeAsync(HttpContext context)
+    public async Task<ApiResponse> HandleAsync(ApiRequest call)
     {
-        if (CallerGate.Check(context, KeyScopes.Convert) is { } forbidden) return forbidden;
-        var (caller, query) = (AuthenticatedCaller.From(context).Caller, context.Request.Query);
+        if (CallerGate.Check(call.Context, KeyScopes.Convert) is { } forbidden) return forbidden;
+        var (caller, query) = (call.Caller, call.Http.Query);
         if (!Sizes.TryGetValue((string?)query["size"] ?? "small", out var transform))
             return OriginalRequest.BadParameter("size", "small or large");
         var library = libraries.Select(caller);
         var isTrashed = query.ContainsKey("id");
-        var (original, problem) = isTrashed
-            ? await FindInTrashAsync(library, caller.Tenant, query, context.RequestAborted)
-            : await FindAsync(library, caller.Tenant, query["path"].ToString(), context.RequestAborted);
-        if (original is null) return problem;
+        var found = isTrashed
+            ? await FindInTrashAsync(library, caller.Tenant, query, call.RequestAborted)
+            : await FindAsync(library, caller.Tenant, query["path"].ToString(), call.RequestAborted);
+        if (!found.IsSuccess) return found.Error;
+        var original = found.Value;
         var owner = new OwnerPolicy(
             caller, MountPolicy.Closed, SourcePolicy.ForTenant([], null),
             PlanErrors.GetEffectiveLimits(limits, caller.Limits), Fallback: null);
@@ -59,28 +57,26 @@ internal sealed class PreviewEndpoint(
             IsPrivate = true,
             Original = new(library, caller.Tenant, original),
         };
-        await images.RespondAsync(context, new(request, CacheKey.Compute(request)));
-        return null;
+        await images.RespondAsync(call.Context, new(request, CacheKey.Compute(request)));
+        return ApiResponse.Written;
     }
 
     // This read also refreshes the version that image URLs use, which can lag behind a write on another edge.
-    private static async Task<(StoredOriginal?, Problem?)> FindAsync(
+    private static async Task<Result<StoredOriginal, Problem>> FindAsync(
         OriginalLibrary library, string tenant, string path, CancellationToken cancellationToken)
     {
-        if (OriginalRequest.CheckPath(path) is { } invalid) return (null, invalid);
+        if (OriginalRequest.CheckPath(path) is { } invalid) return invalid;
         var original = await library.ResolveAsync(tenant, path, cancellationToken);
-        return (original, original is null ? Problem.Create(OriginalProblems.NotFound) : null);
+        return original is null ? Problem.Create(OriginalProblems.NotFound) : original;
     }
 
-    private static async Task<(StoredOriginal?, Problem?)> FindInTrashAsync(
+    private static async Task<Result<StoredOriginal, Problem>> FindInTrashAsync(
         OriginalLibrary library, string tenant, IQueryCollection query, CancellationToken cancellationToken)
     {
         var id = query["id"].ToString();
         if (!TrashedOriginal.IsId(id) || query.ContainsKey("path"))
-            return (null, OriginalRequest.BadParameter("id", "the ID of an entry in the trash, without a path"));
+            return OriginalRequest.BadParameter("id", "the ID of an entry in the trash, without a path");
         var page = await library.Trash.ListAsync(tenant, new() { Id = id }, cancellationToken);
-        return page.Entries is [var entry]
-            ? (entry.Original, null)
-            : (null, Problem.Create(OriginalProblems.NotInTrash));
+        return page.Entries is [var entry] ? entry.Original : Problem.Create(OriginalProblems.NotInTrash);
     }
 }

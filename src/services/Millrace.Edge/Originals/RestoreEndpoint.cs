@@ -1,19 +1,16 @@
 using System.ComponentModel;
-using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
-using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>POST /v1/originals:restore</c> and <c>:restore-prefix</c>.</summary>
-internal sealed class RestoreEndpoint(
-    OriginalActions actions, OriginalLibraries libraries, OriginalWriter writer, AdmissionGate gate)
+internal sealed class RestoreEndpoint(OriginalLibraries libraries, OriginalWriter writer, AdmissionGate gate)
 {
     private const int EntriesMax = 256;
     private const long BytesMax = 32L << 20;
@@ -24,79 +21,69 @@ internal sealed class RestoreEndpoint(
     // Each write needs space for a second copy of its file.
     private static readonly ParallelOptions OneWrite = new() { MaxDegreeOfParallelism = 1 };
 
-    public Task RestoreAsync(HttpContext context) => HandleAsync<RestoreOriginalRequest>(context, RestoreOneAsync);
-
-    public Task RestorePrefixAsync(HttpContext context) =>
-        HandleAsync<RestoreOriginalsRequest>(context, RestorePageAsync);
-
-    // Without the read scope, a key could publish a deleted image again, and read it through an unsigned URL.
-    private Task HandleAsync<TRequest>(HttpContext context, Func<HttpContext, TRequest, Task<Problem?>> restore)
-        where TRequest : ActionRequest =>
-        CallerGate.Check(context, KeyScopes.OriginalsRead) is { } forbidden
-            ? ProblemWriter.WriteAsync(context, forbidden)
-            : actions.HandleAsync(context, restore);
-
-    private async Task<Problem?> RestoreOneAsync(HttpContext context, RestoreOriginalRequest request)
+    public async Task<ApiResponse> RestoreAsync(ApiRequest call, RestoreOriginalRequest request)
     {
-        var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
+        var (caller, aborted) = (call.Caller, call.RequestAborted);
         var library = libraries.Select(caller);
         var page = await library.Trash.ListAsync(caller.Tenant, new() { Id = request.Id }, aborted);
-        if (page.Entries is not [var entry]) return await RepeatAsync(context, library, caller.Tenant, request);
+        if (page.Entries is not [var entry]) return await RepeatAsync(call, library, request);
         var path = request.Path ?? entry.Original.Path;
-        using var admitted = gate.Enter(
-            caller, Lane.Bulk, entry.Original.Bytes, AdmissionGate.UnlimitedWait, out var refusal);
-        if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
+        var admission = gate.Enter(caller, Lane.Bulk, entry.Original.Bytes, AdmissionGate.UnlimitedWait);
+        if (!admission.IsSuccess) return admission.Error;
+        using var admitted = admission.Value;
+        if (admitted.Pin() is { } shed) return shed;
         var result = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
-        if (!result.IsSuccess) return await writer.ExplainAsync(caller, result.Error);
-        await OriginalResponse.SendAsync(context, result.Value.After!, isNew: result.Value.Before is null);
-        return null;
+        return result.IsSuccess ? OriginalResponse.From(result) : await writer.ExplainAsync(caller, result.Error);
     }
 
     // A retry finds its own result.
-    private static async Task<Problem?> RepeatAsync(
-        HttpContext context, OriginalLibrary library, string tenant, RestoreOriginalRequest request)
+    private static async Task<ApiResponse> RepeatAsync(
+        ApiRequest call, OriginalLibrary library, RestoreOriginalRequest request)
     {
-        var current = request.Path is { } path ? await library.FindAsync(tenant, path, context.RequestAborted) : null;
+        var current = request.Path is { } path ? await library.FindAsync(call.Tenant, path, call.RequestAborted) : null;
         if (current?.RestoredFrom != request.Id) return Problem.Create(OriginalProblems.NotInTrash);
-        await OriginalResponse.SendAsync(context, current!, isNew: false);
-        return null;
+        return OriginalResponse.From(current);
     }
 
     // With a start, each path gets the version that it had at that time. Otherwise, it gets its last version.
-    private async Task<Problem?> RestorePageAsync(HttpContext context, RestoreOriginalsRequest request)
+    public async Task<ApiResponse> RestorePrefixAsync(ApiRequest call, RestoreOriginalsRequest request)
     {
-        var (caller, aborted) = (AuthenticatedCaller.From(context).Caller, context.RequestAborted);
+        var (caller, aborted) = (call.Caller, call.RequestAborted);
         var (library, query) = (libraries.Select(caller), request.ToQuery() with { Limit = EntriesMax });
         var page = Shorten(await library.Trash.ListAsync(
             caller.Tenant, query with { IsOldestFirst = query.Since is not null, IncludesEvicted = true }, aborted));
         var entries = page.Entries.Where(entry => !entry.IsEvicted).DistinctBy(entry => entry.Original.Path).ToList();
-        using var admitted = gate.Enter(
-            caller, Lane.Bulk, entries.Sum(entry => entry.Original.Bytes), AdmissionGate.UnlimitedWait,
-            out var refusal);
-        if ((refusal ?? admitted!.Pin()) is { } rejection) return rejection;
-        var (restored, problems) = await RestoreEntriesAsync(caller, request, entries, aborted);
-        if (problems.FirstOrDefault(problem => problem?.Kind == OriginalProblems.ReplacingTooFast) is { } temporary)
-            return temporary;
-        var skipped = entries.Zip(problems).Where(each => each.Second is not null)
-            .Select(each => new SkippedEntryDto(each.First.Id, each.First.Original.Path, each.Second!.Kind.Code))
-            .Concat(await FindMissingAsync(caller, query, page, aborted));
-        await ApiJson.SendAsync(context, new TrashRestorationDto(restored, [.. skipped], page.Next));
-        return null;
+        var bytes = entries.Sum(entry => entry.Original.Bytes);
+        var admission = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait);
+        if (!admission.IsSuccess) return admission.Error;
+        using var admitted = admission.Value;
+        if (admitted.Pin() is { } shed) return shed;
+        var writes = await RestoreEntriesAsync(caller, request, entries, aborted);
+        List<SkippedEntryDto> skipped = [];
+        foreach (var (entry, write) in entries.Zip(writes))
+        {
+            if (write?.Error is not { } problem) continue;
+            if (problem.Kind == OriginalProblems.ReplacingTooFast) return problem;
+            skipped.Add(new(entry.Id, entry.Original.Path, problem.Kind.Code));
+        }
+        skipped.AddRange(await FindMissingAsync(caller, query, page, aborted));
+        var restored = writes.Count(write => write is { IsSuccess: true });
+        return ApiResponse.Json(new TrashRestorationDto(restored, skipped, page.Next));
     }
 
-    private async Task<(int Restored, Problem?[] Problems)> RestoreEntriesAsync(
+    // Returns the result for each entry, or null if the original at its path supersedes it.
+    private async Task<Result<WriteResult, Problem>?[]> RestoreEntriesAsync(
         Caller caller, RestoreOriginalsRequest request, List<TrashedOriginal> entries, CancellationToken aborted)
     {
         var library = libraries.Select(caller);
-        var (problems, restored) = (new Problem?[entries.Count], 0);
+        var writes = new Result<WriteResult, Problem>?[entries.Count];
         await Parallel.ForAsync(0, entries.Count, library.IsLowOnSpace ? OneWrite : Writes, async (index, _) =>
         {
             var (entry, path) = (entries[index], entries[index].Original.Path);
             if (request.ToQuery().IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
-            problems[index] = (await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted)).Error;
-            if (problems[index] is null) Interlocked.Increment(ref restored);
+            writes[index] = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
         });
-        return (restored, problems);
+        return writes;
     }
 
     private async Task<List<SkippedEntryDto>> FindMissingAsync(

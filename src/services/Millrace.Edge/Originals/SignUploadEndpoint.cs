@@ -12,26 +12,24 @@ namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
 internal sealed class SignUploadEndpoint(
-    OriginalActions actions, UploadTokens tokens, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
+    UploadTokens tokens, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
 {
     public const string Path = OriginalRequest.Path + ":sign-upload";
 
-    public Task HandleAsync(HttpContext context) => actions.HandleAsync<SignUploadRequest>(context, SignAsync);
-
-    private async Task<Problem?> SignAsync(HttpContext context, SignUploadRequest request)
+    public async Task<ApiResponse> HandleAsync(ApiRequest call, SignUploadRequest request)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
+        var caller = call.Caller;
+        var keyHash = caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(call.Context).ToString();
         var grant = new UploadGrant(
-            caller.Tenant, caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(context).ToString(), request.Path,
+            caller.Tenant, keyHash, request.Path,
             Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
             time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite,
             new(request.GetFormatNames(), request.PixelsMax, request.RemoveLocation),
             request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null);
-        var token = await tokens.ProtectAsync(grant, context.RequestAborted);
-        await ApiJson.SendAsync(context, new SignedUploadDto(
-            GetUrl(context.Request, token), HttpMethods.Put, grant.Path, OriginalPath.SourcePrefix + grant.Path,
+        var token = await tokens.ProtectAsync(grant, call.RequestAborted);
+        return ApiResponse.Json(new SignedUploadDto(
+            GetUrl(call.Http, token), HttpMethods.Put, grant.Path, OriginalPath.SourcePrefix + grant.Path,
             grant.BytesMax, grant.ExpiresAt));
-        return null;
     }
 
     // The caller may have used an internal address, so the region's public URL is preferred.

@@ -13,16 +13,15 @@ namespace Millrace.Edge.Originals;
 /// had sent it, so revoking the key or suspending the tenant also disables the URL.
 /// </summary>
 internal sealed class SignedUploadEndpoint(
-    ApiErrorHandler errors, UploadTokens tokens, OriginalUploader uploader, ICallerSource callers, RateGate rates,
-    IRegionDirectory regions, TimeProvider time)
+    UploadTokens tokens, OriginalUploader uploader, ICallerSource callers, RateGate rates, IRegionDirectory regions,
+    TimeProvider time)
 {
     public const string Path = "/v1/signed-uploads";
     public const string Token = "token";
 
-    public Task HandleAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, UploadAsync);
-
-    private async Task<Problem?> UploadAsync(HttpContext context)
+    public async Task<ApiResponse> HandleAsync(ApiRequest call)
     {
+        var context = call.Context;
         var grant = await tokens.UnprotectAsync(context.Request.Query[Token].ToString(), context.RequestAborted);
         if (grant is null) return Reject(OriginalProblems.UploadUrlInvalid);
         if (grant.ExpiresAt <= time.GetUtcNow()) return Reject(OriginalProblems.UploadUrlExpired);
@@ -32,11 +31,12 @@ internal sealed class SignedUploadEndpoint(
         if (regions.CheckResidency(caller) is { } problem) return problem with { ClosesConnection = true };
         context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
         if (rates.Check(context, caller) is { } limited) return limited;
-        if (OriginalRequest.ReadConditions(context.Request.Headers, out var conditions) is { } invalid) return invalid;
+        var conditions = OriginalRequest.ReadConditions(context.Request.Headers);
+        if (!conditions.IsSuccess) return conditions.Error;
 
         // The URL identifies the upload, so a repeated file does not conflict with its own result.
         _ = context.Request.Headers.TryAdd(IdempotencyKey.Name, context.Request.Query[Token]);
-        return await uploader.UploadAsync(context, grant.ToOrder(conditions));
+        return OriginalResponse.From(await uploader.UploadAsync(call, grant.ToOrder(conditions.Value)));
     }
 
     private async Task<Result<Caller, Problem>> FindCallerAsync(HttpContext context, UploadGrant grant)

@@ -1,57 +1,50 @@
 using System.ComponentModel;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Api;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Sources;
-using Millrace.Edge.Http.Callers;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>GET /v1/originals:trash</c>, <c>POST :empty-trash</c> and <c>:configure-trash</c>.</summary>
 internal sealed partial class TrashEndpoint(
-    ApiErrorHandler errors, OriginalActions actions, OriginalLibraries libraries, IOptions<OriginalsOptions> options,
-    OriginalSweepService sweep, TimeProvider time, ILogger<TrashEndpoint> log)
+    OriginalLibraries libraries, IOptions<OriginalsOptions> options, OriginalSweepService sweep, TimeProvider time,
+    ILogger<TrashEndpoint> log)
 {
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Originals, async _ =>
+    public static Paging Pages { get; } = OriginalListEndpoint.Pages with { IsCursor = TrashedOriginal.IsId };
+
+    public async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
-        if (OriginalListEndpoint.ReadLimit(context.Request.Query, out var limit) is { } badLimit) return badLimit;
-        var query = TrashSelection.Read(context.Request.Query);
-        if (!query.IsSuccess) return query.Error;
-        var page = await libraries.Select(caller).Trash
-            .ListAsync(caller.Tenant, query.Value with { Limit = limit }, context.RequestAborted);
-        await ApiJson.SendAsync(context, new TrashPageDto(
+        var paging = Pages.Read(call);
+        if (!paging.IsSuccess) return paging.Error;
+        var selection = TrashSelection.Read(call);
+        if (!selection.IsSuccess) return selection.Error;
+        var query = selection.Value with { After = paging.Value.After, Limit = paging.Value.Limit };
+        var page = await libraries.Select(call.Caller).Trash.ListAsync(call.Tenant, query, call.RequestAborted);
+        return ApiResponse.Json(new TrashPageDto(
             [.. page.Entries.Select(entry => OriginalResponse.ToDto(entry, page.Keep))], page.Next,
             (long)page.Keep.TotalSeconds, page.Bytes, page.Count));
-        return null;
-    });
+    }
 
-    public Task EmptyAsync(HttpContext context) => actions.HandleAsync<EmptyTrashRequest>(context, RemoveAsync);
-
-    private async Task<Problem?> RemoveAsync(HttpContext context, EmptyTrashRequest request)
+    public async Task<ApiResponse> EmptyAsync(ApiRequest call, EmptyTrashRequest request)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
+        var caller = call.Caller;
         var trash = libraries.Select(caller).Trash;
         var page = await trash.ListAsync(
-            caller.Tenant, request.ToQuery() with { Id = request.Id, IncludesEvicted = true }, context.RequestAborted);
+            caller.Tenant, request.ToQuery() with { Id = request.Id, IncludesEvicted = true }, call.RequestAborted);
         var deleted = page.Entries.Count == 0 ? 0 : await trash.RemoveAsync(
             caller.Tenant, [.. page.Entries.Select(entry => entry.Id)], options.Value.GetGarbageLimit());
         if (deleted > 0) LogEmptied(caller.Tenant, deleted, caller.Key ?? "none");
-        await ApiJson.SendAsync(context, new TrashDeletionDto(deleted, page.Next));
-        return null;
+        return ApiResponse.Json(new TrashDeletionDto(deleted, page.Next));
     }
 
-    public Task ConfigureAsync(HttpContext context) =>
-        actions.HandleAsync<ConfigureTrashRequest>(context, SetKeepAsync);
-
-    private async Task<Problem?> SetKeepAsync(HttpContext context, ConfigureTrashRequest settings)
+    public async Task<ApiResponse> ConfigureAsync(ApiRequest call, ConfigureTrashRequest settings)
     {
-        var caller = AuthenticatedCaller.From(context).Caller;
+        var caller = call.Caller;
         var (trash, keep) = (libraries.Select(caller).Trash, TimeSpan.FromSeconds(settings.KeepSeconds));
-        var previous = (await trash.ListAsync(caller.Tenant, new(Limit: 0), context.RequestAborted)).Keep;
+        var previous = (await trash.ListAsync(caller.Tenant, new(Limit: 0), call.RequestAborted)).Keep;
         await trash.SetKeepAsync(caller.Tenant, keep);
         LogConfigured(caller.Tenant, settings.KeepSeconds, caller.Key ?? "none");
 
@@ -61,8 +54,7 @@ internal sealed partial class TrashEndpoint(
             var limit = options.Value.GetGarbageLimit();
             await trash.ExpireAsync(caller.Tenant, time.GetUtcNow(), limit, CancellationToken.None);
         }
-        await ApiJson.SendAsync(context, new TrashSettingsDto(settings.KeepSeconds));
-        return null;
+        return ApiResponse.Json(new TrashSettingsDto(settings.KeepSeconds));
     }
 
     [LoggerMessage(3190, LogLevel.Information, "Tenant {Tenant} deleted {Count} entries of its trash (API key {Key})")]

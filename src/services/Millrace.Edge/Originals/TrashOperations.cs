@@ -1,7 +1,7 @@
 using Millrace.Core.Api;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Originals;
-using Millrace.Web.OpenApi;
 using static Millrace.Web.OpenApi.Schemas;
 
 namespace Millrace.Edge.Originals;
@@ -20,8 +20,7 @@ internal static class TrashOperations
         Parameters =
         [
             Query("prefix", TrashSelection.PrefixText), Query("since", TrashSelection.SinceText, Time()),
-            Query("until", TrashSelection.UntilText, Time()), OriginalOperations.DescribeLimit(),
-            Query("cursor", TrashSelection.CursorText),
+            Query("until", TrashSelection.UntilText, Time()), .. TrashEndpoint.Pages.Describe("entries"),
         ],
         Problems = Problems,
     };
@@ -29,7 +28,6 @@ internal static class TrashOperations
     public static Operation Restore => new(
         "restoreOriginal", "Restore an entry of the trash", [.. OriginalOperations.Put.Responses])
     {
-        Body = RecordSchemas.Request<RestoreOriginalRequest>,
         Problems =
         [
             .. Problems, ProblemKinds.LaneNotAllowed, OriginalProblems.BadPath, OriginalProblems.NotInTrash,
@@ -42,7 +40,6 @@ internal static class TrashOperations
         "restoreOriginals", "Restore each path to its version at the time 'since', or else to its last version",
         new Response(200, "The result of one step.", typeof(TrashRestorationDto)))
     {
-        Body = RecordSchemas.Request<RestoreOriginalsRequest>,
         Problems = [.. Problems, ProblemKinds.LaneNotAllowed, OriginalProblems.ReplacingTooFast],
     };
 
@@ -50,7 +47,6 @@ internal static class TrashOperations
         "emptyTrash", "Delete the selected entries of the trash permanently",
         new Response(200, "The result of one step.", typeof(TrashDeletionDto)))
     {
-        Body = RecordSchemas.Request<EmptyTrashRequest>,
         Problems = Problems,
     };
 
@@ -58,7 +54,6 @@ internal static class TrashOperations
         "configureTrash", "Set the period for which the trash keeps its entries",
         new Response(200, "The new period.", typeof(TrashSettingsDto)))
     {
-        Body = RecordSchemas.Request<ConfigureTrashRequest>,
         Problems = Problems,
     };
 }

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Api.Requests;
 using Millrace.Originals;
 using Millrace.Web.OpenApi;
@@ -14,7 +13,6 @@ internal record TrashSelection : ActionRequest
     public const string PrefixText = "The text with which the paths must start.";
     public const string SinceText = "The earliest time of deletion or replacement, such as 2026-03-01T14:00:00Z.";
     public const string UntilText = "The latest time of deletion or replacement.";
-    public const string CursorText = "The value of 'next' from the previous response.";
 
     private const string TimeRule = "a time with an offset, such as 2026-03-01T14:00:00Z";
 
@@ -27,16 +25,18 @@ internal record TrashSelection : ActionRequest
 
     [Description(UntilText), Schema(Format = "date-time")] public string? Until { get; init; }
 
-    [Description(CursorText)] public string? Cursor { get; init; }
+    [Description("The value of 'next' from the previous response.")] public string? Cursor { get; init; }
 
     /// <summary>Reads the filters of a listing.</summary>
-    public static Result<TrashQuery, Problem> Read(IQueryCollection query)
+    public static Result<TrashQuery, Problem> Read(ApiRequest call)
     {
-        TrashSelection selection =
-            new() { Prefix = Get("prefix") ?? "", Since = Get("since"), Until = Get("until"), Cursor = Get("cursor") };
+        var selection = new TrashSelection
+        {
+            Prefix = call.GetQueryValue("prefix") ?? "",
+            Since = call.GetNonEmptyQueryValue("since"),
+            Until = call.GetNonEmptyQueryValue("until"),
+        };
         return selection.Check() is { } problem ? problem : selection.ToQuery();
-
-        string? Get(string name) => query[name].ToString() is { Length: > 0 } text ? text : null;
     }
 
     public TrashQuery ToQuery() => new(Prefix, ParseTime(Since), ParseTime(Until), Cursor);

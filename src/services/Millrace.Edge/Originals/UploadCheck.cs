@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;
@@ -28,7 +27,7 @@ internal sealed class UploadCheck(
 
     /// <returns>An error if the file is damaged or too long, or if no kernel was available to check it.</returns>
     public async Task<Result<UploadVerdict, Problem>> RunAsync(
-        HttpContext context, Upload upload, ImageHeader header, ImageLimits limits)
+        ApiRequest call, Upload upload, ImageHeader header, ImageLimits limits)
     {
         if (Truncation.IsCertain(upload.Source.Span, header.Format)) return Truncated(header);
 
@@ -36,7 +35,7 @@ internal sealed class UploadCheck(
         var allFrames = SourceCheck.Check(header, header.Frames, limits);
         if (allFrames.Failure is { } excess && header.Format.Info().MayBeAnimated)
             return Problem.Create(ProblemKinds.FromFailure(excess), allFrames.Reason);
-        var outcome = await DecodeAsync(context, upload, header, allFrames);
+        var outcome = await DecodeAsync(call, upload, header, allFrames);
         if (outcome?.Failure is { } failure) return JudgeFailure(upload, header, outcome, failure);
         return Truncation.IsUndetectable(upload.Source.Span, header.Format)
             ? new UploadVerdict($"Only the first frame of a {header.Format.Title()} animation can be decoded.")
@@ -56,20 +55,20 @@ internal sealed class UploadCheck(
 
     // Returns the first failure, or null if there is none.
     private async Task<ConversionOutcome?> DecodeAsync(
-        HttpContext context, Upload upload, ImageHeader header, SourceCheckResult allFrames)
+        ApiRequest call, Upload upload, ImageHeader header, SourceCheckResult allFrames)
     {
         var transforms = allFrames.Failure is null ? GetTransforms(header) : [Thumbnail];
         try
         {
-            using var slot = await EnterAsync(context);
+            using var slot = await EnterAsync(call);
             foreach (var transform in transforms)
             {
-                var outcome = await ConvertAsync(context, upload, header, transform);
+                var outcome = await ConvertAsync(call, upload, header, transform);
                 if (outcome.Image is null) return outcome;
                 outcome.Image.Dispose();
             }
         }
-        catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
+        catch (OperationCanceledException) when (!call.RequestAborted.IsCancellationRequested)
         {
             return ConversionOutcome.From(
                 ConversionFailure.QueueDeadline, "The file was not stored, because it could not be checked in time.");
@@ -90,30 +89,30 @@ internal sealed class UploadCheck(
         return [.. steps.Select(pages => Thumbnail with { Page = pages[0], Pages = pages.Length })];
     }
 
-    private async Task<FairPermit> EnterAsync(HttpContext context)
+    private async Task<FairPermit> EnterAsync(ApiRequest call)
     {
         // A tenant gets half of the capacity.
         _slots.Resize(2L * LaneScheduler.GetSlowSlotLimit(kernels() ?? 1));
-        using var deadline = StartDeadline(context);
-        return await _slots.EnterAsync(ApiErrorHandler.GetTenant(context), 1, deadline.Token);
+        using var deadline = StartDeadline(call);
+        return await _slots.EnterAsync(call.Tenant, 1, deadline.Token);
     }
 
     private async Task<ConversionOutcome> ConvertAsync(
-        HttpContext context, Upload upload, ImageHeader header, Transform transform)
+        ApiRequest call, Upload upload, ImageHeader header, Transform transform)
     {
         var order = new ConversionOrder
         {
             Id = Guid.CreateVersion7(time.GetUtcNow()),
-            Tenant = ApiErrorHandler.GetTenant(context),
+            Tenant = call.Tenant,
             Request = new ConversionRequest(upload.Source, transform),
             ContentHash = Convert.ToHexStringLower(upload.SourceHash),
             Header = header,
             Remaining = options.Value.RequestTimeout,
-            Trace = EdgeActivities.GetTraceParent(context.Request),
+            Trace = EdgeActivities.GetTraceParent(call.Http),
             KeepSource = upload.Abandon,
             IsBackground = true,
         };
-        using var deadline = StartDeadline(context);
+        using var deadline = StartDeadline(call);
         try
         {
             return await converter.ConvertAsync(order, deadline.Token);
@@ -125,8 +124,8 @@ internal sealed class UploadCheck(
         }
     }
 
-    private RequestDeadline StartDeadline(HttpContext context) =>
-        new(options.Value.RequestTimeout, time, context.RequestAborted, CancellationToken.None);
+    private RequestDeadline StartDeadline(ApiRequest call) =>
+        new(options.Value.RequestTimeout, time, call.RequestAborted, CancellationToken.None);
 
     private static Problem Truncated(ImageHeader header) =>
         Problem.Create(ProblemKinds.Damaged, $"The {header.Format.Title()} file is truncated.");

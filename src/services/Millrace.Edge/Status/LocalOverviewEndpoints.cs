@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
@@ -21,40 +20,31 @@ internal sealed partial class LocalOverviewEndpoints(
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet("/admin/v1/overview", (RequestDelegate)GetOverviewAsync);
-        routes.MapGet("/admin/v1/quarantine", (RequestDelegate)ListAsync);
-        routes.MapPost("/admin/v1/quarantine/{id}:release", (RequestDelegate)ReleaseAsync);
+        routes.Map("GET", "/admin/v1/overview", GetOverviewAsync);
+        routes.Map("GET", "/admin/v1/quarantine", ListAsync);
+        routes.Map("POST", "/admin/v1/quarantine/{id}:release", ReleaseAsync);
     }
 
-    private Task GetOverviewAsync(HttpContext context)
+    private Task<ApiResponse> GetOverviewAsync(ApiRequest call)
     {
         var now = time.GetUtcNow();
         var month = counters.GetCounter(ServiceDefinition.Edge).Read()[^1].Counts;
         var overview = new OverviewBuilder(new("", [new(reports.Create(now), now, IsFinal: false)]), now)
             .Build(new(month.Good, month.Bad, month.Shed), liveEdges: 1);
-        return context.Response.WriteAsJsonAsync(
-            new OverviewPage([overview], null), LocalOverviewJson.Default.OverviewPage,
-            cancellationToken: context.RequestAborted);
+        return Task.FromResult(ApiResponse.Json(new([overview], null), LocalOverviewJson.Default.OverviewPage));
     }
 
-    private Task ListAsync(HttpContext context) => context.Response.WriteAsJsonAsync(
-        new QuarantinePage(ListImages(), null), LocalOverviewJson.Default.QuarantinePage,
-        cancellationToken: context.RequestAborted);
+    private Task<ApiResponse> ListAsync(ApiRequest call) =>
+        Task.FromResult(ApiResponse.Json(new(ListImages(), null), LocalOverviewJson.Default.QuarantinePage));
 
-    private async Task ReleaseAsync(HttpContext context)
+    private async Task<ApiResponse> ReleaseAsync(ApiRequest call)
     {
-        var id = context.Request.RouteValues["id"] as string;
-        if (ListImages().Find(each => each.Id == id) is not { } image)
-        {
-            await ProblemWriter.WriteAsync(
-                context, new(ProblemKinds.FromStatus(StatusCodes.Status404NotFound)!, "The image is not quarantined."));
-            return;
-        }
-        await ledger.ReleaseAsync(new(image.Fingerprint), Operator, time.GetUtcNow(), context.RequestAborted);
+        if (ListImages().Find(each => each.Id == call.GetRouteValue("id")) is not { } image)
+            return new Problem(ProblemKinds.NotFound, "The image is not quarantined.");
+        await ledger.ReleaseAsync(new(image.Fingerprint), Operator, time.GetUtcNow(), call.RequestAborted);
         LogReleased(image.Fingerprint);
-        context.Response.StatusCode = StatusCodes.Status202Accepted;
-        await context.Response.WriteAsJsonAsync(
-            image, LocalOverviewJson.Default.QuarantinedImage, cancellationToken: context.RequestAborted);
+        return ApiResponse.Json(
+            image, LocalOverviewJson.Default.QuarantinedImage, status: StatusCodes.Status202Accepted);
     }
 
     private List<QuarantinedImage> ListImages() =>

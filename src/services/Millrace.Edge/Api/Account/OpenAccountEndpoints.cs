@@ -23,12 +23,15 @@ namespace Millrace.Edge.Api.Account;
 /// URLs. With API keys, the management service provides the same endpoints for each tenant.
 /// </summary>
 internal sealed class OpenAccountEndpoints(
-    ServerDialects dialects, ImageUrlRules rules, IOptions<ImageServingOptions> options, JsonBody body,
-    TimeProvider time)
+    ServerDialects dialects, ImageUrlRules rules, IOptions<ImageServingOptions> options, TimeProvider time)
 {
     public const string WhoAmIPath = "/v1/account/whoami";
     public const string SignPath = "/v1/account/urls:sign";
     public const string ExplainPath = "/v1/account/urls:explain";
+
+    private static readonly Problem NotLocal = new(
+        ProblemKinds.BadParameter,
+        "With --open, URLs are signed only for requests from this machine to localhost or a loopback address.");
 
     private readonly UrlOwner _owner =
         new(rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true), dialects.All);
@@ -43,11 +46,12 @@ internal sealed class OpenAccountEndpoints(
         // The operation IDs are those that the management service uses for the same paths.
         var identity = new Response(200, "Success.", typeof(OpenIdentity));
         account.Map("GET HEAD", WhoAmIPath, Describe("getOwnIdentity", "Identify the caller", identity), WhoAmIAsync);
+        var body = services.GetRequiredService<JsonBody>();
         var json = InspectionJson.Default;
         var sign = Describe("signOwnUrl", "Sign an image URL", json.SignUrlRequest, json.SignedUrl);
-        account.Map("POST", SignPath, sign, endpoints.SignAsync);
+        account.Map("POST", SignPath, sign, body.Bind(json.SignUrlRequest, endpoints.SignAsync));
         var explain = Describe("explainOwnUrl", "Explain an image URL", json.ExplainUrlRequest, json.ExplainedUrl);
-        account.Map("POST", ExplainPath, explain, endpoints.ExplainAsync);
+        account.Map("POST", ExplainPath, explain, body.Bind(json.ExplainUrlRequest, endpoints.ExplainAsync));
     }
 
     private static Operation Describe(string name, string summary, Response response) =>
@@ -59,12 +63,8 @@ internal sealed class OpenAccountEndpoints(
             Body = document => Schemas.JsonRequest(document.AddSchema(request)),
         };
 
-    private static Task WhoAmIAsync(HttpContext context)
-    {
-        var tenant = AuthenticatedCaller.From(context).Caller.Tenant;
-        return ApiJson.SendAsync(context, new OpenIdentity(
-            tenant, tenant, Open: true, KeyScopes.All.GetNames(), GetPublicUrl(context.Request), [], []));
-    }
+    private static Task<ApiResponse> WhoAmIAsync(ApiRequest call) => Task.FromResult(ApiResponse.Json(new OpenIdentity(
+        call.Tenant, call.Tenant, Open: true, KeyScopes.All.GetNames(), GetPublicUrl(call.Http), [], [])));
 
     private static string GetPublicUrl(HttpRequest request) => $"{request.Scheme}://{request.Host}{request.PathBase}";
 
@@ -72,53 +72,33 @@ internal sealed class OpenAccountEndpoints(
     private static bool IsLocal(HttpContext context) => LocalClient.Matches(
         context.Request.Host.Host, context.Connection.RemoteIpAddress, context.Request.Headers.ContainsKey);
 
-    private async Task SignAsync(HttpContext context)
+    private Task<ApiResponse> SignAsync(ApiRequest call, SignUrlRequest request)
     {
-        if (await ReadAsync(context, InspectionJson.Default.SignUrlRequest) is not { } request) return;
-        var tenant = AuthenticatedCaller.From(context).Caller.Tenant;
-        var prefix = tenant == TenantHeader.Default ? null : tenant;
-        var result = UrlSigner.Locate(request, _owner, GetPublicUrl(context.Request), out var error) is { } location
+        var prefix = call.Tenant == TenantHeader.Default ? null : call.Tenant;
+        var result = UrlSigner.Locate(request, _owner, GetPublicUrl(call.Http), out var error) is { } location
             ? UrlSigner.Sign(location with { Tenant = location.Tenant ?? prefix }, _owner)
             : new SigningResult.Invalid(error!);
-        await (result switch
+        return Task.FromResult(result switch
         {
-            SigningResult.Done { Url.IsSigned: true } when !IsLocal(context) => RejectAsync(context,
-                "With --open, URLs are signed only for requests from this machine to localhost or a loopback address."),
-            SigningResult.Done done => SendAsync(context, done.Url, InspectionJson.Default.SignedUrl),
-            SigningResult.Invalid invalid => RejectAsync(context, invalid.Reason),
+            SigningResult.Done { Url.IsSigned: true } when !IsLocal(call.Context) => NotLocal,
+            SigningResult.Done done => ApiResponse.Json(done.Url, InspectionJson.Default.SignedUrl),
+            SigningResult.Invalid invalid => new Problem(ProblemKinds.BadParameter, invalid.Reason),
             _ => throw new InvalidOperationException("A server without API keys accepts unsigned URLs."),
         });
     }
 
-    private async Task ExplainAsync(HttpContext context)
+    private Task<ApiResponse> ExplainAsync(ApiRequest call, ExplainUrlRequest request)
     {
-        if (await ReadAsync(context, InspectionJson.Default.ExplainUrlRequest) is not { } request) return;
-        var location = UrlLocation.Split(request.Url, _owner.PathPrefix, GetPublicUrl(context.Request));
+        var location = UrlLocation.Split(request.Url, _owner.PathPrefix, GetPublicUrl(call.Http));
         UrlPart[] tenant = location.Tenant switch
         {
             null => [],
             var name when IdentityNames.IsValid(name) => [new("tenant", name)],
             _ => [new("tenant", "rejected: use 1 to 64 characters from a-z, 0-9 and '-'", Rejected: true)],
         };
-        await SendAsync(
-            context, UrlExplanation.Explain(location, _owner, time, tenant), InspectionJson.Default.ExplainedUrl);
+        var explained = UrlExplanation.Explain(location, _owner, time, tenant);
+        return Task.FromResult(ApiResponse.Json(explained, InspectionJson.Default.ExplainedUrl));
     }
-
-    // Returns null after responding with an error.
-    private async Task<T?> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
-        where T : class
-    {
-        var text = await body.ReadAsync(context, CancellationToken.None);
-        var request = text.IsSuccess ? JsonBody.Reader.Parse(text.Value, type) : text.Error;
-        if (!request.IsSuccess) await ProblemWriter.WriteAsync(context, request.Error);
-        return request.Value;
-    }
-
-    private static Task RejectAsync(HttpContext context, string reason) =>
-        ProblemWriter.WriteAsync(context, new Problem(ProblemKinds.BadParameter, reason));
-
-    private static Task SendAsync<T>(HttpContext context, T value, JsonTypeInfo<T> type) =>
-        ApiJson.SendAsync(context, value, type: type);
 
     private sealed record OpenIdentity(
         [property: Description("The tenant that the Millrace-Tenant header selects.")] string Tenant,

@@ -7,7 +7,7 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Requests;
 
 /// <summary>
-/// The JSON body of a request about originals. The record's name and properties are also its published schema.
+/// The JSON body of a request. The record's name and properties are also its published schema.
 /// Constructor parameters are required, and null means the default of any other field.
 /// </summary>
 internal abstract record ActionRequest

@@ -29,17 +29,22 @@ internal sealed partial class ApiErrorHandler(
 
     public static bool IsStoreFailure(Exception exception) => exception is ObjectStoreException or TimeoutException;
 
-    /// <summary>Runs a request handler and writes any error that it returns.</summary>
+    /// <summary>Returns a delegate that runs a handler and writes its response.</summary>
     /// <param name="kind">The operation, used as a metric tag.</param>
-    /// <param name="answer">The handler, which either writes a response and returns null or returns an error.</param>
-    public async Task HandleAsync(HttpContext context, ApiCall kind, Func<HttpContext, Task<Problem?>> answer)
+    public RequestDelegate Wrap(ApiCall kind, ApiHandler handle) => context => HandleAsync(context, kind, handle);
+
+    private async Task HandleAsync(HttpContext context, ApiCall kind, ApiHandler handle)
     {
         try
         {
-            var problem = hasForeignStore?.Invoke() == true ? ForeignStore : await answer(context);
-            if (problem is not null) problem = JobRegions.Redirect(regions, context.Request, problem);
-            metrics.Completed(kind, problem?.Kind.Code);
-            if (problem is not null) await RejectAsync(context, problem);
+            var response = hasForeignStore?.Invoke() == true ? ForeignStore : await handle(new ApiRequest(context));
+            if (response.Problem is { } problem)
+            {
+                await RejectAsync(context, kind, JobRegions.Redirect(regions, context.Request, problem));
+                return;
+            }
+            await response.WriteAsync(context);
+            metrics.Completed(kind, problem: null);
         }
         catch (Exception e) when (context.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
@@ -49,17 +54,14 @@ internal sealed partial class ApiErrorHandler(
         catch (Exception e) when (!context.Response.HasStarted && IsStoreFailure(e))
         {
             LogStoreAway(context.TraceIdentifier, e);
-            var problem = OriginalProblems.FromArchive(e) ?? StoreUnavailable;
-            metrics.Completed(kind, problem.Kind.Code);
-            await RejectAsync(context, problem);
+            await RejectAsync(context, kind, OriginalProblems.FromArchive(e) ?? StoreUnavailable);
         }
     }
 
-    /// <summary>Returns the tenant of an authenticated request.</summary>
-    public static string GetTenant(HttpContext context) => AuthenticatedCaller.From(context).Caller.Tenant;
-
-    private Task RejectAsync(HttpContext context, Problem problem)
+    private Task RejectAsync(HttpContext context, ApiCall kind, Problem problem)
     {
+        metrics.Completed(kind, problem.Kind.Code);
+
         // A signed upload has no caller until its token has been verified.
         problem = PlanErrors.WithPlanLimit(problem, limits, context.Features.Get<AuthenticatedCaller>()?.Caller.Limits);
         LogRefused(problem.Kind.Code, context.TraceIdentifier);

@@ -5,24 +5,21 @@ using Millrace.Edge.Http.Problems;
 namespace Millrace.Edge.Api.Requests;
 
 /// <summary>
-/// Parses the <c>Idempotency-Key</c> header, whose value is a quoted structured field string (RFC 9651). Most clients
-/// omit the quotes, so a bare value is accepted as the same key.
+/// The <c>Idempotency-Key</c> header, whose value is a quoted structured field string (RFC 9651). Most clients omit
+/// the quotes, so a bare value is accepted as the same key.
 /// </summary>
-internal static class IdempotencyKey
+/// <param name="Text">The unquoted and unescaped key, or null if the header is absent.</param>
+internal sealed record IdempotencyKey(string? Text)
 {
     public const string Name = "Idempotency-Key";
 
     private const int LengthMax = 255;
 
-    /// <summary>Reads the idempotency key from a request.</summary>
-    /// <param name="key">The unquoted and unescaped key, or null if the header is absent.</param>
-    /// <returns>An error if the header is invalid; otherwise, null.</returns>
-    public static Problem? Read(HttpRequest request, out string? key)
+    public static Result<IdempotencyKey, Problem> Read(HttpRequest request)
     {
-        key = null;
-        if (!request.Headers.TryGetValue(Name, out var values)) return null;
-        key = values.Count == 1 ? Unquote(values[0] ?? "") : null;
-        return key is null ? Problem.Create(ProblemKinds.BadIdempotencyKey) with { ClosesConnection = true } : null;
+        if (!request.Headers.TryGetValue(Name, out var values)) return new IdempotencyKey(Text: null);
+        if (values is [{ } value] && Unquote(value) is { } key) return new IdempotencyKey(key);
+        return Problem.Create(ProblemKinds.BadIdempotencyKey) with { ClosesConnection = true };
     }
 
     /// <summary>Removes the quotes and escapes from a string. Returns null if the string is invalid.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
@@ -8,9 +9,22 @@ namespace Millrace.Edge.Api.Requests;
 internal sealed class JsonBody(BodyReader body)
 {
     // This fits 16 long transforms with a margin.
-    private const int BytesMax = 128 * 1024;
+    public const int BytesMax = 128 * 1024;
 
     public static JsonBodyReader Reader { get; } = new(BytesMax, ProblemKinds.TooManyBytes, ProblemKinds.BadParameter);
+
+    /// <summary>Returns a handler that reads and parses the body for <paramref name="handle"/>.</summary>
+    public ApiHandler Bind<T>(Func<byte[], Result<T, Problem>> parse, ApiHandler<T> handle)
+        where T : notnull => async call =>
+        {
+            var text = await ReadAsync(call.Context, CancellationToken.None);
+            if (!text.IsSuccess) return text.Error;
+            var parsed = parse(text.Value);
+            return parsed.IsSuccess ? await handle(call, parsed.Value) : parsed.Error;
+        };
+
+    public ApiHandler Bind<T>(JsonTypeInfo<T> type, ApiHandler<T> handle)
+        where T : notnull => Bind(text => Reader.Parse(text, type), handle);
 
     /// <summary>Reads the entire request body.</summary>
     /// <param name="cancellationToken">Ends the read before the body timeout, and with the same error.</param>

@@ -1,10 +1,9 @@
 using System.Runtime.CompilerServices;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Usage;
-using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Usage;
@@ -30,46 +29,33 @@ internal sealed partial class UsageEndpoint(
         && all.All(region => region.Name != RegionNames.Default) ? oldest.Name : regions.LocalName;
 
     /// <summary>Returns the usage of the caller's tenant.</summary>
-    public Task GetAsync(HttpContext context) =>
-        RespondAsync(context, AuthenticatedCaller.From(context).Caller.Tenant, isOperator: false);
+    public Task<ApiResponse> GetAsync(ApiRequest call) => RespondAsync(call, call.Tenant, isOperator: false);
 
     /// <summary>
     /// Handles <c>GET /internal/v1/usage?tenant=…</c> for operators. Without a tenant, returns the total of all
     /// tenants.
     /// </summary>
-    public Task GetForOperatorAsync(HttpContext context)
+    public async Task<ApiResponse> GetForOperatorAsync(ApiRequest call)
     {
-        var tenant = context.Request.Query["tenant"].ToString();
-        return tenant.Length <= TenantLengthMax
-            ? RespondAsync(context, tenant.Length == 0 ? null : tenant, isOperator: true)
-            : ProblemWriter.WriteAsync(context, Problem.Create(ProblemKinds.BadParameter) with
-            {
-                Parameter = "tenant",
-                Allowed = $"1 to {TenantLengthMax} characters",
-            });
+        var tenant = call.GetNonEmptyQueryValue("tenant");
+        return tenant?.Length > TenantLengthMax
+            ? UsageQuery.InvalidParameter("tenant", $"1 to {TenantLengthMax} characters")
+            : await RespondAsync(call, tenant, isOperator: true);
     }
 
     public void Dispose() => _slots.Dispose();
 
-    private async Task RespondAsync(HttpContext context, string? tenant, bool isOperator)
+    private async Task<ApiResponse> RespondAsync(ApiRequest call, string? tenant, bool isOperator)
     {
-        var (query, problem) = UsageQuery.Read(
-            context.Request, time.GetUtcNow(), tenant is null ? UsageTotals.GetMaxRange : UsageQuery.GetMaxRange);
-        if (query is null)
-        {
-            await ProblemWriter.WriteAsync(context, problem!);
-            return;
-        }
+        var read = UsageQuery.Read(
+            call, time.GetUtcNow(), tenant is null ? UsageTotals.GetMaxRange : UsageQuery.GetMaxRange);
+        if (!read.IsSuccess) return read.Error;
+        var query = isOperator ? read.Value with { NamesRecorders = true, IsRegional = true } : read.Value;
         if (!_slots.Wait(0, CancellationToken.None))
-        {
-            await ProblemWriter.WriteAsync(
-                context, Problem.Create(ProblemKinds.RequestsFull) with { RetryAfter = FaultRetry });
-            return;
-        }
+            return Problem.Create(ProblemKinds.RequestsFull) with { RetryAfter = FaultRetry };
         try
         {
-            await RespondAsync(
-                context, tenant, isOperator ? query with { NamesRecorders = true, IsRegional = true } : query);
+            return await RespondAsync(call, tenant, query);
         }
         finally
         {
@@ -77,56 +63,54 @@ internal sealed partial class UsageEndpoint(
         }
     }
 
-    private async Task RespondAsync(HttpContext context, string? tenant, UsageQuery query)
+    private async Task<ApiResponse> RespondAsync(ApiRequest call, string? tenant, UsageQuery query)
     {
         using var timeout = new CancellationTokenSource(options.Value.ReadTimeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.RequestAborted);
         try
         {
             var others = regions.Regions.Where(region => region.Name != LocalName).ToList();
-            await (query.IsRegional || others.Count == 0
-                ? WriteAsync(context, tenant, query, linked.Token)
-                : WriteCombinedAsync(context, tenant!, query, others, linked.Token));
+            return await (query.IsRegional || others.Count == 0
+                ? WriteAsync(call, tenant, query, linked.Token)
+                : WriteCombinedAsync(call, tenant!, query, others, linked.Token));
         }
-        catch (Exception e) when (context.RequestAborted.IsCancellationRequested
+        catch (Exception e) when (call.RequestAborted.IsCancellationRequested
             && e is OperationCanceledException or IOException)
         {
             // The client has disconnected.
+            return ApiResponse.Written;
         }
         catch (Exception e) when (e is UsageLedgerException or OperationCanceledException)
         {
-            LogAway(context.TraceIdentifier, e);
-            if (context.Response.HasStarted)
-            {
-                // Abort the connection so that the client can tell that the response is incomplete.
-                context.Abort();
-                return;
-            }
-            await ProblemWriter.WriteAsync(
-                context, Problem.Create(ProblemKinds.LedgerUnavailable) with { RetryAfter = FaultRetry });
+            LogAway(call.Context.TraceIdentifier, e);
+            if (!call.Context.Response.HasStarted)
+                return Problem.Create(ProblemKinds.LedgerUnavailable) with { RetryAfter = FaultRetry };
+
+            // Abort the connection so that the client can tell that the response is incomplete.
+            call.Context.Abort();
+            return ApiResponse.Written;
         }
     }
 
-    private async Task WriteAsync(
-        HttpContext context, string? tenant, UsageQuery query, CancellationToken cancellationToken)
+    private async Task<ApiResponse> WriteAsync(
+        ApiRequest call, string? tenant, UsageQuery query, CancellationToken cancellationToken)
     {
         var freshness = await board.ReadAsync(cancellationToken);
         var periods = tenant is null
             ? totals.ReadAsync(query, cancellationToken)
             : UsagePeriods.AggregateAsync(ReadSumsAsync(tenant, query, cancellationToken), query.Granularity);
-        await (query.IsCsv
-            ? UsageResponse.WriteCsvAsync(context, freshness, periods, cancellationToken)
-            : UsageResponse.WriteJsonAsync(
-                context, new(tenant, query, freshness, LocalName, null), periods, cancellationToken));
+        return await (query.IsCsv
+            ? UsageResponse.WriteCsvAsync(call.Context, freshness, periods, cancellationToken)
+            : UsageResponse.ToJsonAsync(
+                call.Context, new(tenant, query, freshness, LocalName, null), periods, cancellationToken));
     }
 
-    private async Task WriteCombinedAsync(
-        HttpContext context, string tenant, UsageQuery query, List<RegionInfo> others,
-        CancellationToken cancellationToken)
+    private async Task<ApiResponse> WriteCombinedAsync(
+        ApiRequest call, string tenant, UsageQuery query, List<RegionInfo> others, CancellationToken cancellationToken)
     {
         var limit = query.IsCsv ? int.MaxValue - 1 : query.Limit;
-        var allowed = AuthenticatedCaller.From(context).Caller.Extras?.Regions ?? [];
-        var authorization = context.Request.Headers.Authorization.ToString();
+        var allowed = call.Caller.Extras?.Regions ?? [];
+        var authorization = call.Http.Headers.Authorization.ToString();
         var parts = await Task.WhenAll(others
             .Select(region => allowed.Count == 0 || allowed.Contains(region.Name)
                 ? remote.ReadAsync(region, query, limit + 1, authorization, cancellationToken)
@@ -138,16 +122,13 @@ internal sealed partial class UsageEndpoint(
             // CSV has no field in which to report that the totals are incomplete.
             var detail = $"The usage in these regions could not be read: {string.Join(", ", names)}. Retry later, or "
                 + "request JSON to get the usage in the other regions.";
-            await ProblemWriter.WriteAsync(
-                context, new Problem(ProblemKinds.LedgerUnavailable, detail) { RetryAfter = FaultRetry });
-            return;
+            return new Problem(ProblemKinds.LedgerUnavailable, detail) { RetryAfter = FaultRetry };
         }
         var periods = usage.GetTotals(query.Granularity);
-        await (query.IsCsv
-            ? UsageResponse.WriteCsvAsync(context, usage.GetFreshness(), periods, cancellationToken)
-            : UsageResponse.WriteJsonAsync(
-                context, new(tenant, query, usage.GetFreshness(), LocalName, usage), periods,
-                cancellationToken));
+        return await (query.IsCsv
+            ? UsageResponse.WriteCsvAsync(call.Context, usage.GetFreshness(), periods, cancellationToken)
+            : UsageResponse.ToJsonAsync(
+                call.Context, new(tenant, query, usage.GetFreshness(), LocalName, usage), periods, cancellationToken));
     }
 
     private async Task<RegionUsage> ReadLocalAsync(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Usage;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Api.Usage;
@@ -23,9 +24,10 @@ internal sealed record UsageQuery(
     /// <summary>The maximum number of periods on a page.</summary>
     public const int LimitMax = 1_440;
 
-    private const int LimitDefault = 1_000;
     private const string TimeAllowed =
         "a timestamp such as 2026-11-25T12:00:00Z or a date such as 2026-11-25, in the year 2000 or later";
+
+    private static readonly Paging Pages = ApiPages.Create(limitDefault: 1_000, LimitMax);
 
     private static readonly string[] TimeFormats =
         ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
@@ -44,13 +46,14 @@ internal sealed record UsageQuery(
     /// <summary>Parses a usage query, or returns an error.</summary>
     /// <param name="now">The default end of the range.</param>
     /// <param name="longest">Returns the maximum length of the range for a granularity.</param>
-    public static (UsageQuery? Query, Problem? Problem) Read(
-        HttpRequest request, DateTimeOffset now, Func<UsageGranularity, TimeSpan> longest)
+    public static Result<UsageQuery, Problem> Read(
+        ApiRequest call, DateTimeOffset now, Func<UsageGranularity, TimeSpan> longest)
     {
+        var request = call.Http;
         if (ParseGranularity(Text(request, "granularity")) is not { } granularity)
             return InvalidParameter("granularity", "minute, hour or day");
-        if (ParseLimit(Text(request, "limit")) is not { } limit)
-            return InvalidParameter("limit", $"an integer from 1 to {LimitMax}");
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
         if (IsCsvRequested(request) is not { } isCsv) return InvalidParameter("format", "json or csv");
         if (ParseTime(Text(request, "to"), now) is not { } to) return InvalidParameter("to", TimeAllowed);
         if (ParseTime(Text(request, "from"), to - GetDefaultRange(granularity)) is not { } from)
@@ -61,8 +64,8 @@ internal sealed record UsageQuery(
         var length = granularity.Length();
         var whole = new UsageQuery(
             UsagePeriods.Floor(from, length), UsagePeriods.Ceiling(to, length), granularity,
-            UsagePeriods.Floor(from, length), limit, isCsv);
-        return ApplyScope(request, whole);
+            UsagePeriods.Floor(from, length), page.Value.Limit, isCsv);
+        return ApplyScope(request, whole, page.Value.After);
     }
 
     /// <summary>
@@ -92,22 +95,21 @@ internal sealed record UsageQuery(
         _ => TimeSpan.FromDays(366),
     };
 
-    private static (UsageQuery?, Problem?) ApplyScope(HttpRequest request, UsageQuery whole) =>
+    private static Result<UsageQuery, Problem> ApplyScope(HttpRequest request, UsageQuery whole, string? cursor) =>
         Text(request, ScopeName) switch
         {
-            "" or "all" => ApplyCursor(request, whole),
-            "region" => ApplyCursor(request, whole with { IsRegional = true }),
+            "" or "all" => ApplyCursor(request, whole, cursor),
+            "region" => ApplyCursor(request, whole with { IsRegional = true }, cursor),
             _ => InvalidParameter(ScopeName, "all or region"),
         };
 
-    private static (UsageQuery?, Problem?) ApplyCursor(HttpRequest request, UsageQuery whole)
+    private static Result<UsageQuery, Problem> ApplyCursor(HttpRequest request, UsageQuery whole, string? cursor)
     {
-        var text = Text(request, "cursor");
-        if (text.Length == 0) return (whole, null);
+        if (cursor is null) return whole;
         var isOfARange = Text(request, "from").Length > 0 && Text(request, "to").Length > 0;
-        return isOfARange && ParseTime(text, default) is { } begin && begin >= whole.From && begin < whole.To
+        return isOfARange && ParseTime(cursor, default) is { } begin && begin >= whole.From && begin < whole.To
             && UsagePeriods.Floor(begin, whole.Granularity.Length()) == begin
-                ? (whole with { Begin = begin }, null)
+                ? whole with { Begin = begin }
                 : InvalidParameter(
                     "cursor", "the value of 'next' from a previous response, with that response's 'from' and 'to'");
     }
@@ -126,13 +128,6 @@ internal sealed record UsageQuery(
         UsageGranularity.Hour => TimeSpan.FromDays(1),
         _ => TimeSpan.FromDays(30),
     };
-
-    private static int? ParseLimit(string text)
-    {
-        if (text.Length == 0) return LimitDefault;
-        var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit);
-        return isNumber && limit is >= 1 and <= LimitMax ? limit : null;
-    }
 
     private static bool? IsCsvRequested(HttpRequest request) => Text(request, "format") switch
     {
@@ -158,6 +153,6 @@ internal sealed record UsageQuery(
 
     private static string Text(HttpRequest request, string name) => request.Query[name].ToString();
 
-    private static (UsageQuery?, Problem?) InvalidParameter(string parameter, string allowed) =>
-        (null, Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed });
+    public static Problem InvalidParameter(string parameter, string allowed) =>
+        Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 }

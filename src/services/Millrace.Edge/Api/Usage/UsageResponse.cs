@@ -14,8 +14,8 @@ internal static class UsageResponse
     /// <summary>The header of a CSV response that gives the time up to which the data is complete.</summary>
     public const string CompleteUntil = "Millrace-Usage-Complete-Until";
 
-    /// <summary>Writes one page of usage as JSON.</summary>
-    public static async Task WriteJsonAsync(
+    /// <summary>Returns one page of usage as JSON.</summary>
+    public static async Task<ApiResponse> ToJsonAsync(
         HttpContext context, UsageHead head, IAsyncEnumerable<IReadOnlyList<UsageSum>> periods,
         CancellationToken cancellationToken)
     {
@@ -23,7 +23,7 @@ internal static class UsageResponse
         var read = await periods.Take(query.Limit + 1).ToListAsync(cancellationToken);
         var next = read.Count > query.Limit ? read[^1][0].Minute : combined?.Next;
         context.Response.Headers.Vary = "Accept";
-        await ApiJson.SendAsync(context, new UsagePage(
+        return ApiResponse.Json(new UsagePage(
             tenant, ToUtc(query.From), ToUtc(query.To), query.Granularity.ToString().ToLowerInvariant(),
             ToDto(freshness, query.NamesRecorders), ToDto(read.Take(query.Limit).SelectMany(period => period)),
             next?.UtcDateTime)
@@ -35,7 +35,7 @@ internal static class UsageResponse
     }
 
     /// <summary>Writes the entire range as CSV (RFC 4180).</summary>
-    public static async Task WriteCsvAsync(
+    public static async Task<ApiResponse> WriteCsvAsync(
         HttpContext context, UsageFreshness freshness, IAsyncEnumerable<IReadOnlyList<UsageSum>> stream,
         CancellationToken cancellationToken)
     {
@@ -60,6 +60,7 @@ internal static class UsageResponse
             await context.Response.WriteAsync(lines.ToString(), cancellationToken);
             lines.Clear();
         }
+        return ApiResponse.Written;
     }
 
     private static UsageOfRegion ToDto(RegionUsage region) =>

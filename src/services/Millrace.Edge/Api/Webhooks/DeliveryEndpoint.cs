@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Api;
@@ -16,93 +15,72 @@ namespace Millrace.Edge.Api.Webhooks;
 /// reported as not found.
 /// </summary>
 internal sealed partial class DeliveryEndpoint(
-    ApiErrorHandler errors, IObjectStore store, WebhookObjects objects, TimeProvider time,
-    ILogger<DeliveryEndpoint> log)
+    IObjectStore store, WebhookObjects objects, TimeProvider time, ILogger<DeliveryEndpoint> log)
 {
     /// <summary>The path of the deliveries collection.</summary>
     public const string Path = "/v1/webhooks/deliveries";
 
-    private const int LimitDefault = 20;
-    private const int LimitMax = 100;
     private const string Replay = ":replay";
 
+    public static Paging Pages { get; } =
+        ApiPages.Create(limitDefault: 20, limitMax: 100, cursor => JobKeys.ParseId(cursor) is not null);
+
     /// <summary>Returns the tenant's deliveries, newest job first.</summary>
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, HandleListAsync);
-
-    /// <summary>Returns a delivery and its attempts.</summary>
-    public Task GetAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, async inner =>
+    public async Task<ApiResponse> ListAsync(ApiRequest call)
     {
-        var (delivery, problem) = await FindAsync(inner, GetRouteId(inner));
-        if (delivery is null) return problem;
-        await ApiJson.SendAsync(inner, DeliveryDto.From(delivery));
-        return null;
-    });
-
-    /// <summary>Schedules a message to be sent again, regardless of its current state.</summary>
-    public Task ReplayAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, async inner =>
-    {
-        if (!GetRouteId(inner).EndsWith(Replay, StringComparison.Ordinal)) return Problem.Create(ProblemKinds.NotFound);
-        var (delivery, problem) = await FindAsync(inner, GetRouteId(inner)[..^Replay.Length]);
-        if (delivery is null) return problem;
-        var due = new WebhookDue(
-            delivery.Tenant, delivery.Id, TruncateToMilliseconds(time.GetUtcNow()), IsReplay: true);
-        await objects.PutAsync(due, inner.RequestAborted);
-        LogReplay(delivery.Id);
-        await ApiJson.SendAsync(inner, DeliveryDto.From(delivery), StatusCodes.Status202Accepted);
-        return null;
-    });
-
-    private async Task<Problem?> HandleListAsync(HttpContext context)
-    {
-        var tenant = ApiErrorHandler.GetTenant(context);
-        var query = context.Request.Query;
-        var text = query["limit"].ToString();
-        var limit = LimitDefault;
-        if (text.Length > 0 && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
-            limit = 0;
-        if (limit is < 1 or > LimitMax) return InvalidParameter("limit", $"an integer from 1 to {LimitMax}");
-        var cursor = query["cursor"].ToString();
-        var before = JobKeys.ParseId(cursor);
-        if (cursor.Length > 0 && before is null)
-            return InvalidParameter("cursor", "the value of 'next' from a previous response");
-        var (page, next) = await ReadAsync(tenant, before, limit, context.RequestAborted);
-        await ApiJson.SendAsync(context, new DeliveryPage([.. page.Select(DeliveryDto.From)], next));
-        return null;
+        var page = Pages.Read(call);
+        if (!page.IsSuccess) return page.Error;
+        return ApiResponse.Json(await ReadAsync(call.Tenant, page.Value, call.RequestAborted));
     }
 
-    private async Task<(List<WebhookDelivery> Page, string? Next)> ReadAsync(
-        string tenant, Guid? before, int limit, CancellationToken cancellationToken)
+    /// <summary>Returns a delivery and its attempts.</summary>
+    public async Task<ApiResponse> GetAsync(ApiRequest call)
     {
-        var page = new List<WebhookDelivery>();
-        ObjectKey? after = before is { } id ? WebhookKeys.GetDeliveryKey(tenant, id) : null;
+        var found = await FindAsync(call, call.GetRouteValue("id"));
+        return found.IsSuccess ? ApiResponse.Json(DeliveryDto.From(found.Value)) : found.Error;
+    }
+
+    /// <summary>Schedules a message to be sent again, regardless of its current state.</summary>
+    public async Task<ApiResponse> ReplayAsync(ApiRequest call)
+    {
+        var target = call.GetRouteValue("id");
+        if (!target.EndsWith(Replay, StringComparison.Ordinal)) return Problem.Create(ProblemKinds.NotFound);
+        var found = await FindAsync(call, target[..^Replay.Length]);
+        if (!found.IsSuccess) return found.Error;
+        var delivery = found.Value;
+        var due = new WebhookDue(
+            delivery.Tenant, delivery.Id, TruncateToMilliseconds(time.GetUtcNow()), IsReplay: true);
+        await objects.PutAsync(due, call.RequestAborted);
+        LogReplay(delivery.Id);
+        return ApiResponse.Json(DeliveryDto.From(delivery), StatusCodes.Status202Accepted);
+    }
+
+    private async Task<DeliveryPage> ReadAsync(string tenant, PageRequest page, CancellationToken cancellationToken)
+    {
+        List<DeliveryDto> deliveries = [];
+        ObjectKey? after = JobKeys.ParseId(page.After ?? "") is { } id ? WebhookKeys.GetDeliveryKey(tenant, id) : null;
         var (seen, last) = (0, Guid.Empty);
         await foreach (var head in store.ListAsync(WebhookKeys.GetDeliveriesPrefix(tenant), after, cancellationToken))
         {
             if (WebhookKeys.ParseJobId(head.Key) is not { } job) continue;
-            if (seen == limit) return (page, JobKeys.EncodeId(last));
-            if (await objects.GetDeliveryAsync(tenant, job, cancellationToken) is { } delivery) page.Add(delivery);
+            if (seen == page.Limit) return new(deliveries, JobKeys.EncodeId(last));
+            if (await objects.GetDeliveryAsync(tenant, job, cancellationToken) is { } delivery)
+                deliveries.Add(DeliveryDto.From(delivery));
             (seen, last) = (seen + 1, job);
         }
-        return (page, null);
+        return new(deliveries, null);
     }
 
-    private async Task<(WebhookDelivery? Delivery, Problem? Problem)> FindAsync(HttpContext context, string text)
+    private async Task<Result<WebhookDelivery, Problem>> FindAsync(ApiRequest call, string text)
     {
-        var tenant = ApiErrorHandler.GetTenant(context);
-        var delivery = Guid.TryParseExact(text, "D", out var id)
-            ? await objects.GetDeliveryAsync(tenant, id, context.RequestAborted)
-            : null;
-        return (delivery, delivery is null ? Problem.Create(ProblemKinds.DeliveryNotFound) : null);
+        var isId = Guid.TryParseExact(text, "D", out var id);
+        var delivery = isId ? await objects.GetDeliveryAsync(call.Tenant, id, call.RequestAborted) : null;
+        return delivery is null ? Problem.Create(ProblemKinds.DeliveryNotFound) : delivery;
     }
-
-    private static string GetRouteId(HttpContext context) => context.Request.RouteValues["id"] as string ?? "";
 
     // Object keys store times with millisecond precision.
     private static DateTimeOffset TruncateToMilliseconds(DateTimeOffset at) =>
         DateTimeOffset.FromUnixTimeMilliseconds(at.ToUnixTimeMilliseconds());
-
-    private static Problem InvalidParameter(string parameter, string allowed) =>
-        Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
 
     [LoggerMessage(3070, LogLevel.Information, "The tenant requested a replay of the webhook for job {Job}.")]
     private partial void LogReplay(Guid job);

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http;
 using Millrace.Core.Api;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
@@ -8,17 +7,12 @@ using Millrace.Outbound;
 namespace Millrace.Edge.Api.Webhooks;
 
 /// <summary>Handles <c>GET /v1/webhooks/disabled-endpoints</c>.</summary>
-internal sealed class DisabledEndpoints(
-    ApiErrorHandler errors, IObjectStore store, WebhookObjects objects, WebhookDestinations destinations)
+internal sealed class DisabledEndpoints(IObjectStore store, WebhookObjects objects, WebhookDestinations destinations)
 {
     public const string Path = "/v1/webhooks/disabled-endpoints";
 
-    public Task ListAsync(HttpContext context) => errors.HandleAsync(context, ApiCall.Webhooks, async inner =>
-    {
-        var disabled = await ReadAsync(ApiErrorHandler.GetTenant(inner), inner.RequestAborted);
-        await ApiJson.SendAsync(inner, new DisabledEndpointsDto(disabled));
-        return null;
-    });
+    public async Task<ApiResponse> ListAsync(ApiRequest call) =>
+        ApiResponse.Json(new DisabledEndpointsDto(await ReadAsync(call.Tenant, call.RequestAborted)));
 
     private async Task<List<DisabledEndpoint>> ReadAsync(string tenant, CancellationToken cancellationToken)
     {

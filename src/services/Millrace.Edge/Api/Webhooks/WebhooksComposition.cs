@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Millrace.Core.Api;
 using Millrace.Core.Identity;
 using Millrace.Core.Webhooks;
+using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using static Millrace.Web.OpenApi.Schemas;
@@ -38,22 +39,18 @@ public static class WebhooksComposition
     {
         if (services.GetService<DeliveryEndpoint>() is not { } deliveries) return;
         const string one = DeliveryEndpoint.Path + "/{id}";
-        var group = routes.MapGroup("").Requires(KeyScopes.Jobs);
-        group.Map("GET HEAD", DeliveryEndpoint.Path, new(
+        var api = new ApiRoutes(routes.MapGroup("").Requires(KeyScopes.Jobs), ApiCall.Webhooks);
+        api.Map("GET HEAD", DeliveryEndpoint.Path, new(
             "listDeliveries", "List webhook deliveries, newest jobs first",
             new Response(200, Status, typeof(DeliveryPage)))
         {
-            Parameters =
-            [
-                Query("limit", "Maximum number of deliveries to return. Range: 1 to 100. Default: 20.", Integer()),
-                Query("cursor", "The value of 'next' from the previous response."),
-            ],
+            Parameters = DeliveryEndpoint.Pages.Describe("deliveries"),
             Problems = ProblemKinds.WithStatus(400, 503),
         }, deliveries.ListAsync);
-        group.Map("GET HEAD", one, ForOne("getDelivery", "Get a delivery and its attempts", 200), deliveries.GetAsync);
+        api.Map("GET HEAD", one, ForOne("getDelivery", "Get a delivery and its attempts", 200), deliveries.GetAsync);
         var replay = ForOne("replayDelivery", "Resend a message with the same webhook-id", 202);
-        group.Map("POST", one, replay with { Path = one + ":replay" }, deliveries.ReplayAsync);
-        group.Map("GET HEAD", DisabledEndpoints.Path, new(
+        api.Map("POST", one, replay with { Path = one + ":replay" }, deliveries.ReplayAsync);
+        api.Map("GET HEAD", DisabledEndpoints.Path, new(
             "listDisabledEndpoints", "List the endpoints that get no messages until a replay succeeds",
             new Response(200, "The disabled endpoints.", typeof(DisabledEndpointsDto)))
         {

@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Http.Problems;
 using Millrace.Identity.Following;
 
 namespace Millrace.Edge.Delivery.Purges;
@@ -20,46 +20,28 @@ internal sealed partial class PurgeEndpoint(
     /// <summary>The accepted query parameters.</summary>
     public static readonly string[] Names = ["tenant", "source", "tag"];
 
+    private static readonly Problem DiskBusy =
+        new(ProblemKinds.StoreUnavailable, "The disk cache cannot delete images at the moment. Retry shortly.");
+
     /// <summary>
     /// Returns 200 with the number of purged images, or 503 if the disk cache is temporarily unable to delete them.
     /// </summary>
-    public async Task HandleAsync(HttpContext context)
+    public async Task<ApiResponse> HandleAsync(ApiRequest call)
     {
-        var query = context.Request.Query;
-        var (tenant, source, tag) = (Text("tenant"), Text("source"), Text("tag"));
-        var name = OperatorHeader.Read(context.Request);
-        if (tenant is null)
-        {
-            await RejectAsync(context, StatusCodes.Status400BadRequest, "The tenant parameter is required.");
-            return;
-        }
-        if (name is null)
-        {
-            await RejectAsync(context, StatusCodes.Status400BadRequest, OperatorHeader.InvalidMessage);
-            return;
-        }
+        if (call.GetNonEmptyQueryValue("tenant") is not { } tenant)
+            return new Problem(ProblemKinds.BadParameter, "The tenant parameter is required.") { Parameter = "tenant" };
+        var name = OperatorHeader.Read(call.Http);
+        if (!name.IsSuccess) return name.Error;
+        var (source, tag) = (call.GetNonEmptyQueryValue("source"), call.GetNonEmptyQueryValue("tag"));
         var purged = cache is null ? 0 : await cache.PurgeAsync(tenant, source, tag);
-        LogPurged(tenant, source?.Split('?')[0], tag, name, purged);
-        await (purged is { } count
-            ? context.Response.WriteAsJsonAsync(
-                new PurgeResponse(count, count == 0 && IsUnknown(tenant)), PurgeJson.Default.PurgeResponse,
-                cancellationToken: context.RequestAborted)
-            : RejectAsync(context, StatusCodes.Status503ServiceUnavailable,
-                "The disk cache cannot delete images at the moment. Retry shortly."));
-
-        string? Text(string parameter) => query[parameter].ToString() is { Length: > 0 } text ? text : null;
+        LogPurged(tenant, source?.Split('?')[0], tag, name.Value, purged);
+        if (purged is not { } count) return DiskBusy;
+        return ApiResponse.Json(new(count, count == 0 && IsUnknown(tenant)), PurgeJson.Default.PurgeResponse);
     }
 
     // In open mode, every valid name is a tenant. With a site, no URL belongs to the server's own tenant.
     private bool IsUnknown(string tenant) => (tenant != options.Value.Tenant || options.Value.Site.Length > 0)
         && (!IdentityNames.IsValid(tenant) || identities?.UsableTable?.FindTenant(tenant).Standing == KeyStatus.Absent);
-
-    private static Task RejectAsync(HttpContext context, int status, string reason)
-    {
-        context.Response.StatusCode = status;
-        context.Response.ContentType = "text/plain; charset=utf-8";
-        return context.Response.WriteAsync(reason + "\n", context.RequestAborted);
-    }
 
     [LoggerMessage(3106, LogLevel.Information,
         "{Operator} purged {Purged} cached images of tenant {Tenant} (source {Source}, tag {Tag}).")]

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Millrace.Edge.Http.Problems;
 
 namespace Millrace.Edge.Http.Callers;
 
@@ -7,9 +8,10 @@ internal static class OperatorHeader
 {
     public const string Name = "Millrace-Operator";
 
-    public const string InvalidMessage = $"The {Name} header must contain the operator's name (1 to 64 characters).";
-
-    /// <summary>Returns the operator's name, or null if it is missing or too long.</summary>
-    public static string? Read(HttpRequest request) =>
-        request.Headers[Name].ToString() is { Length: > 0 and <= 64 } name ? name : null;
+    public static Result<string, Problem> Read(HttpRequest request)
+    {
+        if (request.Headers[Name].ToString() is { Length: > 0 and <= 64 } name) return name;
+        const string detail = $"The {Name} header must contain the operator's name (1 to 64 characters).";
+        return new Problem(ProblemKinds.BadParameter, detail) { Parameter = Name };
+    }
 }
