@@ -14,6 +14,12 @@ internal sealed class ImportCommand(
     OriginalsConnection call, string root, string prefix, DirectoryContent content,
     List<(Original Original, string Name)> stored)
 {
+    private static readonly Argument<FileSystemInfo> Source = new("source")
+    {
+        Description = "Local directory, or a text file in which each line has a URL, a space and the path for its "
+            + "image. The server fetches the URLs whose paths do not exist yet.",
+    };
+
     private static readonly Option<bool> Delete = new("--delete")
     {
         Description = "Afterward, delete the folder's originals that have no file. Skipped if an upload has failed. "
@@ -40,17 +46,18 @@ internal sealed class ImportCommand(
     private readonly ConcurrentDictionary<string, bool> _retired = new(StringComparer.Ordinal);
 
     public static Command Create() => Complete(
-        new("import", "Uploads the new and changed images of a directory tree.")
+        new("import", "Uploads the new and changed images of a directory tree, or stores those of a list of URLs.")
         {
-            SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, DryRun,
+            Source, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, DryRun,
             Repair, RemoveLocation, OriginalsCommand.AllowUndecodable, ExactNames, Concurrency,
         },
         StartAsync);
 
     private static async Task<int> StartAsync(OriginalsConnection call)
     {
-        var root = call.Parsed.GetRequiredValue(SyncRun.Local).FullName;
+        var root = call.Parsed.GetRequiredValue(Source).FullName;
         var prefix = ToFolder(call.Parsed.GetValue(SyncRun.Prefix));
+        if (File.Exists(root)) return await ImportListAsync(call, root, prefix);
         if (!Directory.Exists(root)) throw new UsageException($"The directory '{root}' does not exist.");
         if (call.Parsed.GetValue(SyncRun.Prefix) is "")
             Console.Error.WriteLine("millrace: warning: --prefix is empty, so the import applies to all originals.");
@@ -60,6 +67,13 @@ internal sealed class ImportCommand(
         // An unmounted disk looks like an empty directory, and --delete would then delete everything.
         if (content.Images.Count == 0) throw new UsageException($"The directory '{root}' contains no images.");
         return await new ImportCommand(call, root, prefix, content, await call.Names.ListAsync(prefix)).RunAsync();
+    }
+
+    private static Task<int> ImportListAsync(OriginalsConnection call, string file, string prefix)
+    {
+        if (call.Parsed.GetValue(Delete) || call.Parsed.GetValue(Repair))
+            throw new UsageException("--delete and --repair need a directory. A list of URLs only adds originals.");
+        return UrlListImport.RunAsync(call, file, prefix);
     }
 
     private async Task<int> RunAsync()
