@@ -70,7 +70,7 @@ internal static class LedgerRows
     }
 
     /// <summary>Returns the row key of a durable job.</summary>
-    public static string GetKey(UsageRecord job) => $"j#{job.Id:N}";
+    private static string GetKey(UsageRecord job) => $"j#{job.Id:N}";
 
     private static string GetKey(UsageBatch batch, UsageSum sum) => string.Create(
         CultureInfo.InvariantCulture,

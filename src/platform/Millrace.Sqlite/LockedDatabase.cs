@@ -17,7 +17,7 @@ public sealed class LockedDatabase : IDisposable
     /// <summary>The database connection. Not thread-safe.</summary>
     public SqliteConnection Connection { get; }
 
-    /// <summary>Opens or creates a database file.</summary>
+    /// <summary>Opens or creates a database file, and migrates it before the size limit applies.</summary>
     /// <param name="path">The path of the file. The directory is created if necessary.</param>
     /// <param name="bytesMax">Maximum file size, in bytes.</param>
     /// <param name="refusal">
@@ -38,7 +38,8 @@ public sealed class LockedDatabase : IDisposable
                     $"{path} was written by a newer build (schema version {version}; this build supports "
                     + $"{layout.Version}). Run the newer build, or use a different directory.", null);
             }
-            Prepare(connection, layout, isNew: version < layout.Version);
+            connection.EnableWriteAheadLog();
+            Migrate(connection, layout, (int)version);
             connection.SetMaxSize(bytesMax);
             return new LockedDatabase(held, connection);
         }
@@ -66,15 +67,16 @@ public sealed class LockedDatabase : IDisposable
         _lock.Dispose();
     }
 
-    private static void Prepare(SqliteConnection connection, DatabaseSchema layout, bool isNew)
+    // Closing the connection rolls back a migration that has failed.
+    private static void Migrate(SqliteConnection connection, DatabaseSchema layout, int version)
     {
-        connection.EnableWriteAheadLog();
-        if (isNew)
+        foreach (var migration in layout.Migrations.Skip(version))
         {
-            var version = layout.Version.ToString(CultureInfo.InvariantCulture);
-            connection.Execute($"BEGIN; {layout.Sql}; PRAGMA user_version = {version}; COMMIT");
+            connection.Execute("BEGIN IMMEDIATE");
+            migration(connection);
+            version++;
+            connection.Execute(string.Create(CultureInfo.InvariantCulture, $"PRAGMA user_version = {version}; COMMIT"));
         }
-        if (layout.Additions.Length > 0) connection.Execute(layout.Additions);
     }
 
     private static FileStream AcquireLock(string path, Func<string, Exception?, Exception> refusal)
@@ -105,10 +107,15 @@ public sealed class LockedDatabase : IDisposable
 }
 
 /// <summary>The schema of a database file.</summary>
-/// <param name="Version">The schema version, starting at 1. It is stored in the file as <c>user_version</c>.</param>
-/// <param name="Sql">The SQL that creates the schema in an empty file.</param>
-/// <param name="Additions">
-/// SQL that runs at every startup, before the size limit is applied. It adds objects that earlier builds do not create
-/// and can ignore.
-/// </param>
-public sealed record DatabaseSchema(int Version, string Sql, string Additions = "");
+/// <param name="Migrations">The steps that lead from an empty file to the schema. Each runs once.</param>
+public sealed record DatabaseSchema(IReadOnlyList<Action<SqliteConnection>> Migrations)
+{
+    /// <summary>Creates a schema with one version from the SQL that creates its tables.</summary>
+    public DatabaseSchema(string sql)
+        : this([connection => connection.Execute(sql)])
+    {
+    }
+
+    /// <summary>The number of migrations. A file stores the number that it has had as <c>user_version</c>.</summary>
+    public int Version => Migrations.Count;
+}

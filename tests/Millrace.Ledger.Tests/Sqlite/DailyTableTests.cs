@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Millrace.Contracts.Usage;
+using Millrace.Core.Usage;
 using Millrace.Ledger.Sqlite;
 using Millrace.Sqlite;
 
@@ -12,18 +13,22 @@ public sealed class DailyTableTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
-    [Fact]
-    public async Task ReadDays_WithFileOfEarlierRelease_IsExactBeforeAndAfterTheTableIsCreated()
+    [Theory]
+    [InlineData("")]
+    [InlineData("DROP TRIGGER daily_replace; DROP TRIGGER daily_insert; DROP TRIGGER daily_delete; DROP TABLE daily")]
+    public async Task FileOfVersion1_IsMigratedByTheWriterAndNotByAReader(string removal)
     {
         using var file = await WriteHistoryAsync();
-        file.Execute(
-            "DROP TRIGGER daily_replace; DROP TRIGGER daily_insert; DROP TRIGGER daily_delete; DROP TABLE daily");
+        file.Execute($"PRAGMA user_version = 1; {removal}");
+        var day = _history.From - _history.From.TimeOfDay;
+        var days = _folder.CreateUnopened().ReadDaysAsync("one", day, day.AddDays(2), Cancel);
+        await Assert.ThrowsAsync<UsageLedgerException>(async () => await days.ToListAsync(Cancel));
+
         var ledger = await _folder.OpenBothAsync();
-        await _history.CheckAsync(ledger);
 
+        Assert.Equal(2, file.QueryInt64("PRAGMA user_version"));
+        await _history.CheckAsync(ledger);
         await ledger.PutAsync(_history.Batches[0]);
-
-        await _history.CheckAsync(ledger);
         Assert.Equal(_history.Answers, file.QueryInt64("SELECT sum(answers) FROM daily"));
     }
 

@@ -92,11 +92,11 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Open_WithAFileFromAnEarlierBuild_ReturnsTheSameTotalsAndDeduplicatesJobs()
+    public async Task Open_WithAFileOfVersion1_ReturnsTheSameTotalsAndDeduplicatesJobs()
     {
         await (await _folder.OpenAsync(null, _time)).DisposeAsync();
         var jobs = Jobs(1, 50);
-        WriteLegacyLayout(jobs);
+        WriteVersion1(jobs);
 
         var ledger = await OpenAsync();
         Assert.Equal(50, Assert.Single(await ReadAsync(ledger)).Answers);
@@ -109,11 +109,11 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Open_WithAFullFileFromAnEarlierBuild_FreesSpace()
+    public async Task Open_WithAFullFileOfVersion1_FreesSpace()
     {
         var options = new SqliteLedgerOptions { FileBytesMax = 1L << 20 };
         await (await _folder.OpenAsync(options, _time)).DisposeAsync();
-        WriteLegacyLayout([.. Jobs(1, 20_000), Batches.Job("a", Noon + Old, 20_001)]);
+        WriteVersion1([.. Jobs(1, 20_000), Batches.Job("a", Noon + Old, 20_001)]);
         _time.Advance(Old);
 
         var opened = await _folder.OpenAsync(options, _time);
@@ -157,11 +157,11 @@ public sealed class LedgerRollUpTests : IAsyncDisposable
         return connection;
     }
 
-    // Rewrites the file in the layout of earlier builds, which had no jobs table and stored one row per job.
-    private void WriteLegacyLayout(UsageRecord[] jobs)
+    // Rewrites the file in the oldest form of schema version 1, with one row per job and no jobs table.
+    private void WriteVersion1(UsageRecord[] jobs)
     {
         using var connection = Connect();
-        connection.Execute("DROP TABLE jobs; DROP TABLE rolled_up; BEGIN");
+        connection.Execute("DROP TABLE jobs; DROP TABLE rolled_up; PRAGMA user_version = 1; BEGIN");
         using var command = connection.CreateCommand();
         command.CommandText = "INSERT INTO usage VALUES ('a', $minute, $key, 2, 0, 1, $results, $in, $out, $pixels)";
         foreach (var job in jobs)

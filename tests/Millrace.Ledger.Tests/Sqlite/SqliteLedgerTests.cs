@@ -57,7 +57,7 @@ public sealed class SqliteLedgerTests : IAsyncDisposable
         using (var connection = new SqliteConnection($"Data Source={DatabasePath};Pooling=False"))
         {
             connection.Open();
-            connection.Execute("PRAGMA user_version = 2");
+            connection.Execute("PRAGMA user_version = 3");
         }
 
         var failure = await Assert.ThrowsAsync<UsageLedgerException>(() => _folder.OpenAsync());

@@ -13,29 +13,9 @@ internal sealed class LedgerFile : IDisposable
 {
     private const string Name = "ledger.db";
 
-    private const string Tables = """
-        CREATE TABLE usage (
-            tenant TEXT NOT NULL, minute INTEGER NOT NULL, key TEXT NOT NULL, lane INTEGER NOT NULL,
-            class INTEGER NOT NULL, answers INTEGER NOT NULL, billable INTEGER NOT NULL, bytes_in INTEGER NOT NULL,
-            bytes_out INTEGER NOT NULL, pixels INTEGER NOT NULL, PRIMARY KEY (tenant, minute, key)) WITHOUT ROWID;
-        CREATE INDEX usage_by_minute ON usage (minute);
-        CREATE TABLE epochs (
-            recorder TEXT NOT NULL, epoch INTEGER NOT NULL, began_ms INTEGER NOT NULL, delivered INTEGER NOT NULL,
-            reaches_ms INTEGER NOT NULL, ended INTEGER NOT NULL, PRIMARY KEY (recorder, epoch)) WITHOUT ROWID
-        """;
-
-    // These tables are added when a file from an older version is opened. Older versions can still open the file and
-    // ignore the tables.
-    private const string Additions = """
-        CREATE TABLE IF NOT EXISTS jobs (
-            minute INTEGER NOT NULL, job INTEGER NOT NULL, PRIMARY KEY (minute, job)) WITHOUT ROWID;
-        CREATE TABLE IF NOT EXISTS rolled_up (hour INTEGER PRIMARY KEY)
-        """;
-
     // Pruning and roll-ups need temporary space, so maintenance may exceed the file size limit by this amount.
     private const long MaintenanceReserveBytes = 64L << 20;
 
-    private static readonly DatabaseSchema Layout = new(1, Tables, Additions);
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(30);
 
     private readonly LockedDatabase? _held;
@@ -56,7 +36,7 @@ internal sealed class LedgerFile : IDisposable
         if (WriteAccess.FindError(options.Folder) is { } error)
             throw new UsageLedgerException($"Ledger:Sqlite:Folder: {error}");
         var held = LockedDatabase.Open(
-            GetPath(options.Folder), Layout, options.FileBytesMax,
+            GetPath(options.Folder), LedgerSchema.Layout, options.FileBytesMax,
             (message, cause) => new UsageLedgerException(message, cause));
         return new LedgerFile(held.Connection, held, options.FileBytesMax);
     }

@@ -45,15 +45,7 @@ internal sealed class LedgerTables : IDisposable
         _pruneJobs = new Statement(
             connection,
             "DELETE FROM jobs WHERE minute < $before; DELETE FROM rolled_up WHERE hour < $before / 60", "$before");
-
-        // Older versions stored each job in its own usage row. If such a row exists, the job has already been counted.
-        _putJob = new Statement(
-            connection,
-            """
-            INSERT OR IGNORE INTO jobs SELECT $minute, $job WHERE NOT EXISTS (
-                SELECT 1 FROM usage WHERE tenant = $tenant AND minute = $minute AND key = $key)
-            """,
-            "$minute", "$job", "$tenant", "$key");
+        _putJob = new Statement(connection, "INSERT OR IGNORE INTO jobs VALUES ($minute, $job)", "$minute", "$job");
         _isRolledUp = new Statement(connection, "SELECT count(*) FROM rolled_up WHERE hour = $hour", "$hour");
     }
 
@@ -119,12 +111,12 @@ internal sealed class LedgerTables : IDisposable
     private bool Put(UsageRecord job)
     {
         var minute = MinuteRange.ToMinuteNumber(job.At);
-        return _putJob.Run(minute, GetJobFingerprint(job.Id), job.Tenant, LedgerRows.GetKey(job)) == 1;
+        return _putJob.Run(minute, GetJobFingerprint(job.Id)) == 1;
     }
 
     // Eight bytes are enough to distinguish the jobs of one minute, because a version 7 UUID has more than 60 random
     // bits.
-    private static long GetJobFingerprint(Guid job)
+    public static long GetJobFingerprint(Guid job)
     {
         Span<byte> bytes = stackalloc byte[16];
         job.TryWriteBytes(bytes);

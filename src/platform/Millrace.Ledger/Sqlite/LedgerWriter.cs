@@ -77,8 +77,5 @@ internal sealed class LedgerWriter : GroupCommitWriter
         var isMore = _tables.Prune(_time.GetUtcNow() - _keep, PruneRowsMax);
         _file.Connection.Execute("COMMIT");
         _prunedAt = isMore ? null : _time.GetTimestamp();
-
-        // This step comes last, so that a file that is too full for the table is still pruned.
-        if (!isMore) DailyTable.EnsureCreated(_file.Connection);
     }
 }

@@ -60,20 +60,21 @@ internal sealed class SqliteLedgerReader(string folder) : IUsageRows
         }
     }
 
-    /// <summary>
-    /// Implements <see cref="IUsageLedger.ReadDaysAsync"/>. Adds up the usage rows if the writer has not created the
-    /// <see cref="DailyTable"/> yet.
-    /// </summary>
+    /// <summary>Implements <see cref="IUsageLedger.ReadDaysAsync"/>.</summary>
+    /// <exception cref="UsageLedgerException">No writer has migrated the file yet.</exception>
     public async IAsyncEnumerable<UsageSum> ReadDaysAsync(
         string tenant, MinuteRange days, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await Task.Yield();
         using var file = LedgerFile.OpenForReading(folder);
-        var sums = Query(file, DailyTable.ExistsSql, reader => reader.GetBoolean(0))[0]
-            ? Query(file, DaysSql, ReadRow, ("$tenant", tenant), ("$from", days.From), ("$until", days.Until))
-                .Select(row => row.Sum).ToAsyncEnumerable()
-            : UsagePeriods.SumByDayAsync(ReadSumsAsync(tenant, days, cancellationToken));
-        await foreach (var sum in sums) yield return sum;
+        cancellationToken.ThrowIfCancellationRequested();
+        if (Query(file, "PRAGMA user_version", reader => reader.GetInt32(0))[0] < LedgerSchema.Layout.Version)
+        {
+            throw new UsageLedgerException(
+                $"{file.Connection.DataSource} needs a migration. Start this version of the server on it once.");
+        }
+        var sums = Query(file, DaysSql, ReadRow, ("$tenant", tenant), ("$from", days.From), ("$until", days.Until));
+        foreach (var row in sums) yield return row.Sum;
     }
 
     public IAsyncEnumerable<UsageRow> ReadRowsAsync(

@@ -11,7 +11,7 @@ namespace Millrace.Queue.Sqlite;
 /// </summary>
 internal sealed class EventTable : IDisposable
 {
-    public static readonly DatabaseSchema Layout = new(1, """
+    public static readonly DatabaseSchema Layout = new("""
         CREATE TABLE events (
             seq INTEGER PRIMARY KEY, id BLOB NOT NULL UNIQUE, at_ms INTEGER NOT NULL, fingerprint TEXT NOT NULL,
             is_release INTEGER NOT NULL, body BLOB NOT NULL);

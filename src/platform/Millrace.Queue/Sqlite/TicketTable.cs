@@ -10,7 +10,7 @@ namespace Millrace.Queue.Sqlite;
 /// </summary>
 internal sealed class TicketTable : IDisposable
 {
-    public static readonly DatabaseSchema Layout = new(1, """
+    public static readonly DatabaseSchema Layout = new("""
         CREATE TABLE tickets (
             seq INTEGER PRIMARY KEY, lane INTEGER NOT NULL, deliveries INTEGER NOT NULL, enqueued_ms INTEGER NOT NULL,
             body BLOB NOT NULL);
