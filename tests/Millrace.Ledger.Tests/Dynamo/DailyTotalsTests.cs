@@ -78,16 +78,16 @@ public sealed class DailyTotalsTests(SharedDynalite dynalite) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task ReadDays_AfterLateDeliveryByEarlierRelease_IncludesTheRow()
+    public async Task Totals_ThatWereStoredWithUnseenRecords_AreComputedAgain()
     {
         await _ledger.Totals.UpdateAsync(NextDay, Cancel);
         using var client = await dynalite.ClientAsync();
         var row = DynamoItems.ToItem(LedgerRows.Create(CreateJob(Day)).Single(), _options.Keep);
-        var checkpoint = DynamoItems.ToItem(new UsageEpoch("old", 1, Day, 1, NextDay, false), _options.Keep);
-        checkpoint.Remove(DynamoItems.InvalidatesTotals);
+        var index = (await client.ScanAsync(new(_options.Table), Cancel)).Items.Single(item => item.ContainsKey("z"));
+        index["g"] = new() { N = "1" };
 
         await client.PutItemAsync(_options.Table, row, Cancel);
-        await client.PutItemAsync(_options.Table, checkpoint, Cancel);
+        await client.PutItemAsync(_options.Table, index, Cancel);
         Assert.Equal((25, 4), await ReadMonthAsync());
 
         await _ledger.Totals.UpdateAsync(NextDay.AddHours(1), Cancel);

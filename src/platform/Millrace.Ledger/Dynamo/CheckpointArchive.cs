@@ -7,9 +7,6 @@ namespace Millrace.Ledger.Dynamo;
 /// Moves the checkpoints of ended epochs to a partition that is sorted by time. Every usage query reads the partition
 /// of the current checkpoints, which would otherwise grow with each restart.
 /// </summary>
-/// <remarks>
-/// Release 0.4 does not read that partition.
-/// </remarks>
 internal sealed class CheckpointArchive(DynamoReader reader, DynamoWriter writer)
 {
     // How long a final checkpoint stays in place. It rejects delayed earlier checkpoints, which would reopen the epoch.
@@ -28,9 +25,7 @@ internal sealed class CheckpointArchive(DynamoReader reader, DynamoWriter writer
     /// <exception cref="UsageLedgerException">A request failed. The next call completes the work.</exception>
     public async Task MoveEndedAsync(long now, CancellationToken cancellationToken)
     {
-        // The checkpoints of release 0.3 and earlier stay, because the validity of the daily totals depends on them.
-        var ended = reader.ListEpochsAsync(cancellationToken)
-            .Where(item => item.ContainsKey(DynamoItems.InvalidatesTotals) && DynamoItems.ToEpoch(item).HasEnded);
+        var ended = reader.ListEpochsAsync(cancellationToken).Where(item => DynamoItems.ToEpoch(item).HasEnded);
         await foreach (var items in ended.Chunk(DynamoWriter.ItemsMax))
         {
             var due = items.Where(item => now - DynamoItems.GetEndMark(item) >= DelayMinutes).ToList();

@@ -12,7 +12,6 @@ namespace Millrace.Ledger.Dynamo;
 /// </summary>
 /// <remarks>
 /// The totals cost one read of every row, one query per batch, and one query and one write per active tenant and hour.
-/// Recorders of release 0.3 and earlier reset nothing, so no totals are computed while one of them runs.
 /// </remarks>
 internal sealed class DailyTotals(
     DynamoReader reader, DynamoWriter writer, CheckpointArchive archive, DynamoLedgerOptions options)
@@ -27,11 +26,10 @@ internal sealed class DailyTotals(
     public async IAsyncEnumerable<UsageSum> ReadAsync(
         string tenant, MinuteRange days, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var legacy = await ListLegacyEpochsAsync(cancellationToken);
         foreach (var day in days.SplitByDay())
         {
             if (await reader.FindIndexItemAsync(tenant, day.From, cancellationToken) is not { } item) continue;
-            var stored = DynamoItems.ToTotals(item, day.From, CountRecords(legacy, day.From));
+            var stored = DynamoItems.ToTotals(item, day.From);
             foreach (var sum in (await ExtendAsync(stored, day.Until, cancellationToken)).Sums) yield return sum;
         }
     }
@@ -62,15 +60,6 @@ internal sealed class DailyTotals(
             .Select(day => new MinuteRange(day * MinuteRange.Day, Math.Min((day + 1) * MinuteRange.Day, until)));
     }
 
-    // Epochs that ended long before the day are omitted, so that their expiry does not invalidate the day's totals.
-    private static long CountRecords(List<UsageEpoch> epochs, long day) => epochs
-        .Where(epoch => !epoch.HasEnded || epoch.Reaches >= MinuteRange.GetMinuteStart(day - MinuteRange.Day))
-        .Sum(epoch => epoch.Delivered);
-
-    private ValueTask<List<UsageEpoch>> ListLegacyEpochsAsync(CancellationToken cancellationToken) =>
-        reader.ListEpochsAsync(cancellationToken).Where(item => !item.ContainsKey(DynamoItems.InvalidatesTotals))
-            .Select(DynamoItems.ToEpoch).ToListAsync(cancellationToken);
-
     private Task<bool> TryAdvanceWatermarkAsync(int shard, long until, CancellationToken cancellationToken)
     {
         var item = DynamoItems.ToWatermarkItem(shard, until);
@@ -84,15 +73,11 @@ internal sealed class DailyTotals(
 
     private async Task UpdateShardAsync(int shard, DateTimeOffset hour, CancellationToken cancellationToken)
     {
-        // A running recorder of an older release would invalidate the totals with its next batch.
-        var legacy = await ListLegacyEpochsAsync(cancellationToken);
-        if (legacy.Exists(epoch => !epoch.HasEnded && epoch.Reaches >= hour)) return;
         foreach (var day in SelectDays(hour))
         {
-            var legacyRecords = CountRecords(legacy, day.From);
             await foreach (var item in reader.ListIndexAsync(day.From, shard, cancellationToken))
             {
-                var stored = DynamoItems.ToTotals(item, day.From, legacyRecords);
+                var stored = DynamoItems.ToTotals(item, day.From);
                 if (stored.Until < day.Until) await UpdateItemAsync(item, stored, day.Until, cancellationToken);
             }
         }

@@ -15,10 +15,11 @@ internal static partial class DynamoItems
     /// <summary>The attribute of a tenant index item that shows that no writer has reset the item.</summary>
     public const string Token = "k";
 
-    /// <summary>The attribute that the checkpoints of release 0.3 and earlier lack.</summary>
-    public const string InvalidatesTotals = "v";
+    // Release 0.6 reads both attributes. Its totals have unseen records if a recorder of release 0.3 or earlier, which
+    // reset nothing, may have outdated them. Such totals are computed again.
+    private const string InvalidatesTotals = "v";
+    private const string UnseenRecords = "g";
 
-    private const string LegacyRecords = "g";
     private const string Sums = "z";
 
     public static Dictionary<string, AttributeValue> ToWatermarkItem(int shard, long until)
@@ -35,17 +36,16 @@ internal static partial class DynamoItems
         Dictionary<string, AttributeValue> item, DayTotals totals) => new(item)
         {
             [Until] = Number(totals.Until),
-            [LegacyRecords] = Number(totals.LegacyRecords),
+            [UnseenRecords] = Number(0),
             [Sums] = new() { L = [.. totals.Sums.Select(sum => new AttributeValue { M = WriteSum([], sum) })] },
         };
 
     /// <summary>Reads the totals in a tenant index item. Missing or outdated totals cover no minutes.</summary>
-    /// <param name="legacyRecords">The current value of <see cref="DayTotals.LegacyRecords"/>.</param>
-    public static DayTotals ToTotals(Dictionary<string, AttributeValue> item, long day, long legacyRecords) =>
+    public static DayTotals ToTotals(Dictionary<string, AttributeValue> item, long day) =>
         Read(item, () =>
         {
-            var empty = new DayTotals(item[Sort].S, day, legacyRecords, []);
-            if (!item.TryGetValue(Sums, out var sums) || Number(item, LegacyRecords) != legacyRecords) return empty;
+            var empty = new DayTotals(item[Sort].S, day, []);
+            if (!item.TryGetValue(Sums, out var sums) || Number(item, UnseenRecords) != 0) return empty;
             return empty with
             {
                 Until = Number(item, Until),
@@ -56,8 +56,4 @@ internal static partial class DynamoItems
 
 /// <summary>A tenant's totals by lane and class from the start of a day.</summary>
 /// <param name="Until">The first minute that is not included.</param>
-/// <param name="LegacyRecords">
-/// The number of records that recorders of release 0.3 and earlier had delivered when the totals were computed. Those
-/// recorders do not invalidate totals, so the totals are valid only while this number is unchanged.
-/// </param>
-internal sealed record DayTotals(string Tenant, long Until, long LegacyRecords, IReadOnlyList<UsageSum> Sums);
+internal sealed record DayTotals(string Tenant, long Until, IReadOnlyList<UsageSum> Sums);

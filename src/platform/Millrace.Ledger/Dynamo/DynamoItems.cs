@@ -25,7 +25,7 @@ namespace Millrace.Ledger.Dynamo;
 /// l, c       Lane and usage class, as numbers
 /// r, n, s    A checkpoint's recorder, epoch and start time
 /// d, t, f    A checkpoint's delivered count, the time up to which it is complete, and whether the epoch has ended
-/// z, g       A day's totals, and their number of legacy records
+/// z, g       A day's totals, and the number 0 if they are valid
 /// </code>
 /// </remarks>
 internal static partial class DynamoItems
@@ -44,8 +44,7 @@ internal static partial class DynamoItems
     /// <summary>The time-to-live attribute, which contains the item's expiration time in Unix seconds.</summary>
     public const string Expires = "x";
 
-    // Per-class result counts, present only for jobs with results of several classes. Older versions ignore these
-    // attributes and count all results in the row's class.
+    // Per-class result counts, present only for jobs with results of several classes.
     private const string Avif = "ba";
     private const string Animation = "bn";
 

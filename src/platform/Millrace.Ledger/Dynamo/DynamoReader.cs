@@ -67,7 +67,7 @@ internal sealed class DynamoReader(AmazonDynamoDBClient client, StoreRetryPolicy
     public ValueTask<Dictionary<string, AttributeValue>?> FindIndexItemAsync(
         string tenant, long day, CancellationToken cancellationToken)
     {
-        // GetItem would require a permission that existing installations have not granted.
+        // GetItem would require another permission.
         var request = CreateRequest(DynamoItems.GetTenantIndexKey(day, DynamoItems.GetShard(tenant)), One);
         request.ConsistentRead = true;
         request.ExpressionAttributeValues[":sk"] = ToAttribute(tenant);
