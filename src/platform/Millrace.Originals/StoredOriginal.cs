@@ -21,8 +21,7 @@ public sealed record StoredOriginal(
     public string? Request { get; init; }
 
     /// <summary>
-    /// The stored form of <see cref="MoveSource"/> and <see cref="FocalPoint"/>, such as <c>9f2c@2500,7000</c>. Release
-    /// 0.5 rewrites all originals of a node and drops the properties that it does not know, but it keeps this text.
+    /// The stored form of <see cref="MoveSource"/> and <see cref="FocalPoint"/>, such as <c>9f2c@2500,7000</c>.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RequestSource { get; init; }

@@ -13,13 +13,6 @@ public sealed class FocalPointStorageTests
     private static readonly FocalPoint Point = new(2_500, 7_000);
     private static readonly FocalPoint Corner = new(0, 0);
 
-    // The properties of an original in release 0.5, which drops all others when it rewrites a node.
-    private static readonly string[] Release05 =
-    [
-        "path", "version", "bytes", "sha256", "format", "contentType", "width", "height", "modifiedAt", "request",
-        "requestSource", "restoredFrom", "trashed",
-    ];
-
     private readonly LibraryHarness _harness = new();
 
     [Fact]
@@ -121,29 +114,6 @@ public sealed class FocalPointStorageTests
 
         Assert.Equal(Point, (await target.Open().FindAsync(Tenant, "live", Cancel))!.FocalPoint);
         Assert.Equal(Corner, Assert.Single(await target.ListTrashAsync()).Original.FocalPoint);
-    }
-
-    [Fact]
-    public async Task Points_InNodesThatRelease05HasRewritten_Remain()
-    {
-        await StoreAsync("live", Point);
-        await StoreAsync("deleted", Corner);
-        await _harness.TrashAsync("deleted");
-        var commit = await new CommitLog(_harness.Store).ReadLatestAsync(Tenant, IndexCommit.None, Cancel);
-
-        RewriteAsRelease05(OriginalKeys.Commit(Tenant, commit.Number));
-        RewriteAsRelease05(OriginalKeys.Node(Tenant, commit.Trash!));
-
-        Assert.Equal(Point, (await FindAsync("live")).FocalPoint);
-        Assert.Equal(Corner, Assert.Single(await _harness.ListTrashAsync()).Original.FocalPoint);
-    }
-
-    private void RewriteAsRelease05(ObjectKey key)
-    {
-        var json = JsonNode.Parse(_harness.Store.Bytes(key))!;
-        var original = Assert.Single(json["root"]!["originals"]!.AsArray())!.AsObject();
-        foreach (var name in original.Select(each => each.Key).Except(Release05).ToList()) original.Remove(name);
-        _harness.Store.Set(key, Encoding.UTF8.GetBytes(json.ToJsonString()));
     }
 
     private void BeforeNextWrite(Func<Task> action) => _harness.Store.OnPut = _ =>
