@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Usage;
 using Millrace.Edge.Delivery.Cache;
@@ -128,6 +129,25 @@ public sealed class CacheEntryTests : IDisposable
         using var response = await after.GetAsync(Photo);
 
         Assert.NotEqual(tag, response.Headers.ETag!.ToString());
+    }
+
+    [Fact]
+    public async Task Read_OfAStoredEntryWithoutABuild_Fails()
+    {
+        await using (var server = await StartAsync(LongSourceTtl))
+        {
+            await WarmCacheAsync(server);
+            await server.Edge.App.Services.GetRequiredService<ImageCache>().FlushAsync();
+        }
+        var path = Assert.Single(Directory.GetFiles(_folder, "*", SearchOption.AllDirectories));
+        var key = CacheFileInfo.Parse(Path.GetFileName(path), 0)!.Key;
+        var file = File.ReadAllBytes(path);
+        CacheFile.Read(file, key, () => { }).Dispose();
+
+        "\"Other\""u8.CopyTo(file.AsSpan(file.AsSpan().IndexOf("\"Build\""u8)));
+        SHA256.HashData(file.AsSpan(SHA256.HashSizeInBytes), file);
+
+        Assert.Throws<InvalidDataException>(() => CacheFile.Read(file, key, () => { }));
     }
 
     [Fact]

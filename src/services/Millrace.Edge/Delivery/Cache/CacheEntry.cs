@@ -4,7 +4,7 @@ using Millrace.Imaging.Conversions;
 namespace Millrace.Edge.Delivery.Cache;
 
 /// <summary>A conversion result and the source that it was made from. Disposing it releases the image.</summary>
-internal sealed class CacheEntry(ConvertedImage image, string etag, long sourceBytes, KnownSource source, string? build)
+internal sealed class CacheEntry(ConvertedImage image, string etag, long sourceBytes, KnownSource source, string build)
     : IDisposable
 {
     public ConvertedImage Image => image;
@@ -17,8 +17,8 @@ internal sealed class CacheEntry(ConvertedImage image, string etag, long sourceB
 
     public KnownSource Source => source;
 
-    /// <summary>The build that made the result, or null for an entry that release 0.2 wrote.</summary>
-    public string? Build => build;
+    /// <summary>The build that made the result.</summary>
+    public string Build => build;
 
     /// <summary>The <see cref="CacheLease.PurgePosition"/> in the file that the entry was read from, or 0.</summary>
     public long PurgePosition { get; init; }

@@ -119,8 +119,11 @@ internal sealed record CacheFileHeader(
     UInt128 Key, string Tag, ImageFormat Format, int Width, int Height, int Frames, ImageHeader Found,
     long SourceBytes, KnownSource Source)
 {
-    /// <inheritdoc cref="CacheEntry.Build"/>
-    public string? Build { get; init; }
+    /// <summary>
+    /// The build that made the result. Release 0.2 stored none, and labeled sources in a way that a purge can miss. Its
+    /// entries are therefore unreadable, and are replaced.
+    /// </summary>
+    public required string Build { get; init; }
 
     /// <inheritdoc cref="ConvertedImage.IsDamaged"/>
     public bool IsDamaged { get; init; }

@@ -12,7 +12,7 @@ internal interface IPurgeFilter
 }
 
 /// <summary>Selects the cache entries of one tenant that a purge removes.</summary>
-/// <param name="Sources">The hashes of the source's spellings, or an empty list to select all sources.</param>
+/// <param name="Sources">The hashes of the sources, or an empty list to select all sources.</param>
 /// <param name="Tag">The hash of the tag, or null to select entries regardless of their tags.</param>
 internal sealed record PurgeFilter(ulong Tenant, IReadOnlyList<ulong> Sources, ulong? Tag) : IPurgeFilter
 {
