@@ -10,8 +10,8 @@ namespace Millrace.Configuration;
 /// </summary>
 public static partial class Durations
 {
-    // An existing settings file can mean 24 days by 24:00:00 in these settings, as TimeSpan does. Reading hours instead
-    // would delete data, so the form is rejected. New settings do not belong here.
+    // TimeSpan reads 24:00:00 as 24 days. If that was meant, reading hours would delete data in these settings, so the
+    // form is rejected.
     private static readonly HashSet<string> RetentionNames = new(StringComparer.OrdinalIgnoreCase)
     {
         "Keep", "KeepDefault", "KeepMin", "KeepMax", "RecordKeep", "UploadKeep", "ReplacedKeep", "SharedKeep",

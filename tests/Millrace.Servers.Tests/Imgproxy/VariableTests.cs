@@ -62,14 +62,13 @@ public sealed class VariableTests
     [InlineData("IMGPROXY_AUTOQUALITY_METHOD=size")]
     [InlineData("IMGPROXY_AUTOQUALITY_METHOD=size\nIMGPROXY_AUTOQUALITY_TARGET=0.02", "--imgproxy")]
     [InlineData("IMGPROXY_AUTOQUALITY_METHOD=dssim\nIMGPROXY_AUTOQUALITY_MAX=101")]
-    public async Task AutoQuality_ThatIsInvalid_IsIgnoredWithAWarning(string environment, params string[] options)
+    public async Task AutoQuality_ThatIsInvalid_Fails(string environment, params string[] options)
     {
-        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
-            ["config", "show", "--given", .. options], null, ImgproxyProcess.Parse(environment));
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(
+            ["config", "check", .. options], null, ImgproxyProcess.Parse(environment));
 
-        Assert.True(exitCode == 0, errors);
+        Assert.Equal(2, exitCode);
         Assert.Contains("IMGPROXY_AUTOQUALITY_METHOD", errors, StringComparison.Ordinal);
-        Assert.DoesNotContain("aq:", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -82,17 +82,4 @@ public sealed class LostStoreTests : IDisposable
         await _all.RunAsync(0, "restore", "restored");
         await _all.ServeAsync("restored", client => AssertOriginalsAsync(client, "a"));
     }
-
-    [Fact]
-    public async Task Restore_KilledInRelease04_BlocksTheServerAndCanBeRepeated()
-    {
-        await _all.UploadAsync("data", "a");
-        await _all.RunAsync(0, "backup", "data");
-        await _all.ShellAsync("mkdir -p restored/restoring && cp data/operator.secret restored/restoring");
-
-        await _all.AssertNoStartAsync("restored");
-        await _all.RunAsync(0, "restore", "restored");
-
-        await _all.ServeAsync("restored", client => AssertOriginalsAsync(client, "a"));
-    }
 }

@@ -5,11 +5,10 @@ namespace Millrace.Servers.Tests.Telemetry;
 
 public sealed class LogFilterTests
 {
-    // The class has moved to another namespace since release 0.2.
-    private const string RequestLog = "Millrace.Edge.Telemetry.RequestLog";
+    private const string RequestLog = "Millrace.Edge.Http.Telemetry.RequestLog";
 
     [Fact]
-    public async Task LogLevel_ForAReleasedCategory_AppliesToTheMovedClass()
+    public async Task LogLevel_ForACategory_AppliesToThatClass()
     {
         await using var service = await ServiceProcess.LaunchAsync(
             ["--log", "json"], "{}",

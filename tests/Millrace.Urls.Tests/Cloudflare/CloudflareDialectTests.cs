@@ -87,6 +87,7 @@ public sealed class CloudflareDialectTests
     [InlineData("height=1px/a.jpg", "height")]
     [InlineData("fit=fill/a.jpg", "fit")]
     [InlineData("g=2x0/a.jpg", "g")]
+    [InlineData("zoom=2/a.jpg", "zoom")]
     [InlineData("background=window/a.jpg", "background")]
     [InlineData("w=1/../a.jpg", "source")]
     [InlineData("w=1/cdn-cgi/image/w=2/a.jpg", "source")]
@@ -99,7 +100,6 @@ public sealed class CloudflareDialectTests
 
     [Theory]
     [InlineData("segment=foreground", "segment=foreground")]
-    [InlineData("zoom=2", "zoom=2")]
     [InlineData("w=auto", "width=auto")]
     [InlineData("fit=(mode=cover,upscale=generate)", "upscale=generate")]
     [InlineData("trim=border,trim.top=1", "trim=border")]

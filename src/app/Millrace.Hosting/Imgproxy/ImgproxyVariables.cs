@@ -49,8 +49,7 @@ internal static class ImgproxyVariables
         CheckPairs(variables);
         var settings = new Dictionary<string, string?>(StringComparer.Ordinal);
         var places = new Dictionary<string, int>(StringComparer.Ordinal);
-        var used = ImgproxyVariable.All.Where(variable => !AutoQualityVariables.IsIgnored(variable.Name, variables));
-        foreach (var (key, text) in used.SelectMany(variable => Map(variable, variables)))
+        foreach (var (key, text) in ImgproxyVariable.All.SelectMany(variable => Map(variable, variables)))
             Set(settings, places, key, text);
         return settings;
     }

@@ -33,10 +33,9 @@ internal static partial class UnsupportedVariables
             .Select(name => Describe(name, "can restrict access but is not supported. Check its spelling, and remove "
                 + "it only if you do not need the restriction."))
             .ToList();
+        if (AutoQualityVariables.FindError(variables) is { } error) errors.Add(error);
         if (errors.Count > 0) throw new UsageException(string.Join(' ', errors));
-        var warnings = names.ConvertAll(name => Describe(name, "is not supported and is ignored."));
-        if (AutoQualityVariables.FindWarning(variables) is { } warning) warnings.Add(warning);
-        return warnings;
+        return names.ConvertAll(name => Describe(name, "is not supported and is ignored."));
     }
 
     private static string Describe(string name, string problem) =>

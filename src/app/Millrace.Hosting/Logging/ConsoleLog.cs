@@ -14,7 +14,6 @@ internal static class ConsoleLog
     public static void Use(ILoggingBuilder logging, bool asJson, LogLevel least)
     {
         logging.ClearProviders();
-        logging.Services.AddSingleton<LoggerFactory>().AddSingleton<ILoggerFactory, StableCategoryLoggerFactory>();
         logging.SetMinimumLevel(least);
         logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
         logging.AddFilter("Microsoft.Hosting", LogLevel.Warning);

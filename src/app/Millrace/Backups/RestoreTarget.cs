@@ -22,10 +22,7 @@ internal sealed class RestoreTarget : IDisposable
         var marker = Path.Combine(data, UnfinishedRestore.MarkerName);
         Directory.CreateDirectory(data);
         var own = File.Exists(marker) ? File.ReadLines(marker).ToHashSet() : [];
-        var staging = UnfinishedRestore.FindStaging(data);
-        var other = ListFiles(data).FirstOrDefault(name => !own.Contains(name)
-            && (staging is null || !Path.Combine(data, name).StartsWith(staging + '/', StringComparison.Ordinal)));
-        if (other is not null)
+        if (ListFiles(data).FirstOrDefault(name => !own.Contains(name)) is { } other)
         {
             throw new IOException(
                 $"--data: '{data}' is not empty: it has '{other}'. Stop its server and move its contents away.");
@@ -40,7 +37,6 @@ internal sealed class RestoreTarget : IDisposable
     /// <param name="names">The paths in the data directory.</param>
     public void Begin(IEnumerable<string> names)
     {
-        if (UnfinishedRestore.FindStaging(_data) is { } staging) Directory.Delete(staging, recursive: true);
         using (var reader = new StreamReader(_marker, leaveOpen: true))
         {
             var own = reader.ReadToEnd().Split('\n');

@@ -183,12 +183,10 @@ internal static class CloudflareOptions
         return true;
     }
 
-    // Releases before 0.4 ignore this option, so an invalid value must not be an error.
     private static bool ReadZoom(string text, CloudflareDraft draft)
     {
-        var zoom = UrlNumbers.ParseDecimal(text, 0, 1);
-        if (zoom is null) draft.Ignored.Add("zoom=" + text);
-        draft.Transform = draft.Transform with { FaceZoom = decimal.Round(zoom ?? 0, 2) };
+        if (UrlNumbers.ParseDecimal(text, 0, 1) is not { } zoom) return false;
+        draft.Transform = draft.Transform with { FaceZoom = decimal.Round(zoom, 2) };
         return true;
     }
 

@@ -11,7 +11,7 @@ internal sealed record ConsoleUser(
 {
     private const string ClaimType = "millrace";
 
-    /// <summary>The random ID of the session. Empty in a cookie of release 0.3, which is not accepted.</summary>
+    /// <summary>The random ID of the session. A cookie without one is not accepted.</summary>
     public string Session { get; init; } = "";
 
     public static ConsoleUser? From(ClaimsPrincipal principal) =>

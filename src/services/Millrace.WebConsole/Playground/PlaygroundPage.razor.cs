@@ -29,15 +29,11 @@ public sealed partial class PlaygroundPage
 
     [SupplyParameterFromQuery(Name = "transform")] public string? Transform { get; set; }
 
-    /// <summary>The path of an original, as in the links of release 0.3.</summary>
-    [SupplyParameterFromQuery(Name = "original")] public string? Original { get; set; }
-
     private bool IsPickerShown => _isChoosing || (_photo is null && !_isLoading);
 
     protected override async Task OnParametersSetAsync()
     {
-        var address = new Address(
-            Original is null ? Source : OriginalPaths.GetSource(Original), Name, Transform ?? DefaultTransform);
+        var address = new Address(Source, Name, Transform ?? DefaultTransform);
         if (address == _address) return;
         _address = address;
         if (_published.Remove(address)) return;
