@@ -34,7 +34,7 @@ internal sealed class AlertScenario(
         await sending;
         var edge = Region.Edges[0].Start.InternalAddress!;
         await observer.ExpectOutputAsync(load.Other, cancellationToken,
-            "poison", "list", "--edge", edge.ToString(), "--secret-file", Region.SecretPath);
+            "quarantine", "list", "--edge", edge.ToString(), "--secret-file", Region.SecretPath);
     }
 
     /// <summary>Kills all workers and restarts them after the alerts fire.</summary>

@@ -143,7 +143,7 @@ public sealed class PlanTests
     [Fact]
     public async Task Plan_WithoutJson_PrintsATableAndTheBottleneck()
     {
-        var (code, output, errors) = await MillraceProcess.RunAsync(["plan", .. Large.Split(' ')]);
+        var (code, output, errors) = await MillraceProcess.RunAsync(["capacity", .. Large.Split(' ')]);
 
         var text = Encoding.UTF8.GetString(output);
         Assert.True(code == 0, errors);

@@ -4,7 +4,7 @@ using Millrace.Testing.Servers;
 
 namespace Millrace.Commands.Tests.Poison;
 
-/// <summary>End-to-end tests of <c>millrace poison</c>.</summary>
+/// <summary>End-to-end tests of <c>millrace quarantine --strikes</c>.</summary>
 public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedService>
 {
     private string Data => shared.Service.Data.Path;
@@ -12,7 +12,8 @@ public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedServ
     [Fact]
     public async Task List_WithADataDirectory_PrintsATable()
     {
-        var (exitCode, output, errors) = await MillraceProcess.RunAsync(["poison", "list", "--data", Data]);
+        var (exitCode, output, errors) = await MillraceProcess.RunAsync(
+            ["quarantine", "list", "--strikes", "--data", Data]);
 
         Assert.True(exitCode == 0, errors);
         Assert.Contains("fingerprint", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
@@ -24,7 +25,7 @@ public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedServ
         var edge = File.ReadAllText(Path.Combine(Data, "operator.url")).Trim();
 
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(
-            ["poison", "list", "--edge", edge, "--secret-file", Path.Combine(Data, "operator.secret")]);
+            ["quarantine", "list", "--edge", edge, "--secret-file", Path.Combine(Data, "operator.secret")]);
 
         Assert.True(exitCode == 0, errors);
         Assert.Contains("fingerprint", Encoding.UTF8.GetString(output), StringComparison.Ordinal);
@@ -39,7 +40,8 @@ public sealed class PoisonTests(SharedService shared) : IClassFixture<SharedServ
         var list = arguments.Replace("DATA", Data, StringComparison.Ordinal).Split('|');
         var fingerprint = "none";
 
-        var (exitCode, _, errors) = await MillraceProcess.RunAsync(["poison", "release", fingerprint, .. list]);
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(
+            ["quarantine", "release", "--strikes", fingerprint, .. list]);
 
         Assert.Equal(2, exitCode);
         Assert.Contains(said, errors, StringComparison.Ordinal);

@@ -47,7 +47,7 @@ public sealed class ExportFilesTests(ShopServer server) : IDisposable
         _shop.Link("out/b.jpg", "../private/b.jpg");
         _shop.Link("out/.c.jpg.part", "../private/c.jpg");
 
-        var output = await _shop.RunAsync(1, "export", Out, "--delete", "--follow-links");
+        var output = await _shop.RunAsync(1, "export", Out, "--delete");
 
         Assert.Contains(_shop.Disk["private/a.jpg"], output);
         Assert.Equal(Shop.Image("private/a.jpg"), Read("private/a.jpg"));

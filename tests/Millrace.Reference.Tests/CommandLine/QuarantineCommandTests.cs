@@ -4,7 +4,7 @@ using Millrace.Help;
 
 namespace Millrace.Reference.Tests.CommandLine;
 
-/// <summary>Tests which API <c>millrace quarantine</c> and its released name, <c>poison</c>, call.</summary>
+/// <summary>Tests which API <c>millrace quarantine</c> calls.</summary>
 public sealed class QuarantineCommandTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("millrace-quarantine-");
@@ -32,9 +32,6 @@ public sealed class QuarantineCommandTests : IAsyncLifetime
     [InlineData("quarantine list --edge URL --secret-file SECRET", "GET /internal/v1/poison")]
     [InlineData("quarantine list --strikes --data DATA", "GET /internal/v1/poison")]
     [InlineData("quarantine release --strikes a-b --data DATA --operator me", "DELETE /internal/v1/poison/a/b me")]
-    [InlineData("poison list --data DATA", "GET /internal/v1/poison")]
-    [InlineData("poison --edge URL --secret-file SECRET list", "GET /internal/v1/poison")]
-    [InlineData("poison release a/b --data DATA --operator me", "DELETE /internal/v1/poison/a/b me")]
     public async Task Command_CallsTheSelectedApi(string line, string request)
     {
         Assert.Equal(0, await RunAsync(line));

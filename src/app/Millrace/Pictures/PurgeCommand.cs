@@ -71,7 +71,7 @@ internal static class PurgeCommand
     private static bool IsValidUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
 
-    // The options that name an edge take precedence over the environment, so existing scripts keep their behavior.
+    // The options that name an edge take precedence over management's address in the environment.
     private static Task<int> PurgeAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
         var namesEdge = IsGiven(Data) || IsGiven(Edges) || IsGiven(SecretFile);

@@ -37,7 +37,6 @@ internal sealed class EdgeOperations(MillraceClient client, Uri address)
             "fingerprint", "strikes", "state", "tenant", "cause", "witness", "last", "until");
         foreach (var entry in (await response.Content.ReadFromJsonAsync<JsonElement[]>(cancellationToken))!)
         {
-            // Older edges do not send heldUntil.
             var isHeld = entry.TryGetProperty("heldUntil", out var until) && until.ValueKind != JsonValueKind.Null;
             table.AddRow([.. new[]
             {

@@ -52,7 +52,6 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
             null when entries.Count > 0 => Describe(entries, deleted, isComplete),
             null when deleted == 0 => "The trash has no originals from this command.",
             null => NotInTrash,
-            TrashOptions.NoTrash => $"{_obstacle} Deleted and replaced originals cannot be restored.",
             _ => $"{_obstacle} It is unknown how many originals can be restored, and until when. This command restores "
                 + "them, if the key has the write scope and this machine's clock is not ahead of the server's:\n"
                 + FormatCommand(prefix, _started, until: null),
@@ -128,7 +127,6 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
 
     private static string Explain(Exception exception) => exception switch
     {
-        MillraceException error when TrashOptions.IsUnsupported(error) => TrashOptions.NoTrash,
         MillraceException { StatusCode: HttpStatusCode.Forbidden } => "The API key cannot list the trash.",
         _ => $"The trash could not be listed: {exception.Message.TrimEnd('.')}.",
     };

@@ -25,17 +25,14 @@ internal sealed class ExportCommand(OriginalsConnection call, ExportRecord recor
         Description = "Also replace and delete edited or added files that the server does not have.",
     };
 
-    // An export always writes through links. Scripts pass this option to all commands that write a directory.
-    private static readonly Option<bool> FollowLinks = new(TargetDirectory.FollowLinks.Name) { Hidden = true };
-
     private readonly Lazy<Task<HashSet<string>>> _serverHashes = new(() => ListHashesAsync(call));
     private readonly ConcurrentBag<string> _kept = [];
 
     public static Command Create() => Complete(
         new("export", "Downloads the new and changed originals of a folder into a directory tree.")
         {
-            SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, FollowLinks,
-            DryRun, ExactNames, Concurrency,
+            SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, Force, DryRun,
+            ExactNames, Concurrency,
         },
         StartAsync);
 

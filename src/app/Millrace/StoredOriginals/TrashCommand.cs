@@ -6,6 +6,7 @@ using Millrace.Connections;
 using Millrace.Core.Originals;
 using Millrace.Hosting;
 using Millrace.Originals;
+using static Millrace.StoredOriginals.OriginalsConnection;
 using static Millrace.StoredOriginals.TrashOptions;
 
 namespace Millrace.StoredOriginals;

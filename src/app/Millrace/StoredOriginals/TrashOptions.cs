@@ -1,16 +1,12 @@
 using System.CommandLine;
-using System.Net;
 using Millrace.Client;
-using Millrace.Connections;
 using Millrace.Hosting;
 
 namespace Millrace.StoredOriginals;
 
-/// <summary>The options and the error handling that the trash commands share.</summary>
+/// <summary>The options that the trash commands share.</summary>
 internal static class TrashOptions
 {
-    public const string NoTrash = "The server has no trash, which requires Millrace 0.5 or later.";
-
     public static Option<string?> Prefix { get; } = new("--prefix")
     {
         Description = "Select the originals whose path starts with this text. End a folder's name with a slash.",
@@ -37,21 +33,4 @@ internal static class TrashOptions
             var (_, since, until) when since > until => throw new UsageException("--since is after --until."),
             var (prefix, since, until) => new() { Prefix = prefix?.TrimStart('/') ?? "", Since = since, Until = until },
         };
-
-    /// <summary>Returns whether an error means that the server does not know the trash's routes.</summary>
-    public static bool IsUnsupported(MillraceException exception) =>
-        exception is { StatusCode: HttpStatusCode.NotFound, Code: "not-found" };
-
-    public static Command Complete(Command command, Func<OriginalsConnection, Task<int>> action) =>
-        OriginalsConnection.Complete(command, async call =>
-        {
-            try
-            {
-                return await action(call);
-            }
-            catch (MillraceException exception) when (IsUnsupported(exception))
-            {
-                return ServerConnection.Reject(NoTrash);
-            }
-        });
 }

@@ -4,6 +4,7 @@ using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Hosting;
 using Millrace.Originals;
+using static Millrace.StoredOriginals.OriginalsConnection;
 using static Millrace.StoredOriginals.TrashOptions;
 using SkippedEntryDto = Millrace.Core.Api.SkippedEntryDto;
 
