@@ -82,7 +82,7 @@ internal sealed class Transport(MillraceOptions options, HttpClient http, TimePr
         request.RequestUri = url;
         if (!string.IsNullOrEmpty(_apiKey))
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", _apiKey);
-        // Without this header, the server lists originals as it does for the client of release 0.5.
+        // HttpClient sends no User-Agent, and some firewalls reject such requests.
         if (!http.DefaultRequestHeaders.Contains("User-Agent") && !request.Headers.Contains("User-Agent"))
             request.Headers.Add("User-Agent", "Millrace.Client");
         if (request.Content?.Headers.ContentLength > ExpectContinueBytes) request.Headers.ExpectContinue = true;

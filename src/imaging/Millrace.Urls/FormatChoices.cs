@@ -32,7 +32,7 @@ public readonly record struct FormatChoices(
 {
     /// <summary>
     /// Whether <see cref="ProgressiveJpeg"/> is only the dialect's default, so that a smaller baseline source may
-    /// replace the result. Cache keys omit it, so that they match the entries of earlier releases.
+    /// replace the result. Cache keys omit it.
     /// </summary>
     [JsonIgnore] public bool AllowsBaselineSource { get; init; }
 

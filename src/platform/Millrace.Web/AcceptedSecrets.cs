@@ -17,9 +17,7 @@ public sealed class AcceptedSecrets
     private AcceptedSecrets(IEnumerable<string> secrets) => _hashes = [.. secrets.Select(ComputeHash)];
 
     /// <summary>Reads the secrets from a file.</summary>
-    /// <remarks>
-    /// For backward compatibility, a second line that is too short or contains spaces is treated as a comment.
-    /// </remarks>
+    /// <remarks>A second line that is too short or contains spaces is treated as a comment.</remarks>
     /// <exception cref="FormatException">The first line is too short.</exception>
     /// <exception cref="IOException">The file could not be read.</exception>
     /// <exception cref="UnauthorizedAccessException">Access to the file was denied.</exception>

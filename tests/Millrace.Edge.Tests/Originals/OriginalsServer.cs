@@ -92,7 +92,7 @@ internal sealed class MemoryOriginalsFeed : IOriginalsFeed
     /// <summary>Purges wait for this task.</summary>
     public Task Available { get; init; } = Task.CompletedTask;
 
-    /// <summary>The number of purges that one request records. Release 0.4 records one.</summary>
+    /// <summary>The number of purges that one request records.</summary>
     public int AcceptedMax { get; init; } = int.MaxValue;
 
     public async ValueTask<int> PurgeAsync(

@@ -37,7 +37,7 @@ public sealed class StatusReporterTests
         Assert.True(report.IsValid());
     }
 
-    // Fails the first report, as an unreachable or older management service does.
+    // Fails the first report, as an unreachable management service does.
     private sealed class Receiver : IStatusReceiver
     {
         private readonly Channel<EdgeReport> _reports = Channel.CreateUnbounded<EdgeReport>();

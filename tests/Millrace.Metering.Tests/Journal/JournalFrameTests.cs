@@ -57,7 +57,7 @@ public sealed class JournalFrameTests
         Assert.True(JournalFrame.TryGetPayload(frame.AsSpan(0, length), 7, 3, out var payload));
         Assert.Equal(record, JournalFrame.Read(3, payload).Record);
 
-        // Earlier builds stop reading after the tenant, so new fields must come after it.
+        // A frame that ends after the tenant has no counts.
         WriteFrame(record with { Counts = null }, out var before);
         Assert.Equal(record with { Counts = null }, JournalFrame.Read(3, payload[..^(length - before)]).Record);
     });

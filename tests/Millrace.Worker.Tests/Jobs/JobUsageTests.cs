@@ -48,7 +48,7 @@ public sealed class JobUsageTests
     }
 
     [Fact]
-    public void CreateRecord_WithOneClass_MatchesRecordOfOlderBuilds()
+    public void CreateRecord_WithOneClass_OmitsTheCounts()
     {
         var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=avif", "width=20&format=avif");
 

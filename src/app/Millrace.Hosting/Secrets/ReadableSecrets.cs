@@ -4,7 +4,7 @@ namespace Millrace.Hosting.Secrets;
 
 /// <summary>
 /// Warns about secret files that all users of the machine can access, and suggests the command that fixes the
-/// permissions. The files are still used, so that existing installations keep working.
+/// permissions. The files are still used.
 /// </summary>
 internal static partial class ReadableSecrets
 {

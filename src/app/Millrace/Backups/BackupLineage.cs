@@ -13,7 +13,7 @@ internal static class BackupLineage
 {
     private const int StampDigits = 32;
 
-    // Release 0.4 ignores this table. The limit covers more than ten years of hourly backups.
+    // The limit covers more than ten years of hourly backups.
     private const string AddStamp =
         """
         CREATE TABLE IF NOT EXISTS backups (number INTEGER PRIMARY KEY, stamp TEXT NOT NULL);

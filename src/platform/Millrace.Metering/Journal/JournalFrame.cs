@@ -115,7 +115,7 @@ internal static class JournalFrame
         length += WriteNumber(bytes[length..], tenantBytes);
         length += Encoding.UTF8.GetBytes(record.Tenant, bytes[length..]);
 
-        // The optional counts come last for compatibility, because older versions stop reading after the tenant.
+        // The optional counts come last, so that the length of a frame shows whether it has them.
         if (record.Counts is not { } counts) return length;
         length += WriteNumber(bytes[length..], counts.Avif);
         return length + WriteNumber(bytes[length..], counts.Animation);

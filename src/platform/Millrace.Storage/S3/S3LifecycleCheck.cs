@@ -40,7 +40,7 @@ public sealed partial class S3LifecycleCheck(S3ObjectStore store, TimeProvider t
     [LoggerMessage(5102, LogLevel.Warning, "{Rule}")]
     private partial void LogDestructive(string rule);
 
-    // The bucket policy that release 0.5 documents does not permit reading the rules.
+    // A bucket policy need not permit reading the rules.
     [LoggerMessage(5103, LogLevel.Debug, "The lifecycle rules were not checked. {Reason}")]
     private partial void LogUnread(string reason);
 }

@@ -9,7 +9,7 @@ internal sealed class ReaderRow
 
     public required IdentityRole Role { get; set; }
 
-    /// <summary>The region that the reader named, or null if the reader is release 0.2 or earlier.</summary>
+    /// <summary>The region that the reader named, or null if it named none.</summary>
     public string? Region { get; set; }
 
     public required DateTimeOffset SeenAt { get; set; }

@@ -8,7 +8,7 @@ namespace Millrace.WebConsole.Operators;
 
 /// <summary>
 /// Describes an audit entry in words. Management stores the complete value before and after a change, in a text that
-/// depends on the action, so the difference is found here. That also covers the entries of earlier releases.
+/// depends on the action, so the difference is found here.
 /// </summary>
 internal static partial class AuditText
 {

@@ -41,7 +41,7 @@ internal sealed class Thumbnails(ApiForwarder forwarder) : IDisposable
         var (name, value) = query.ContainsKey("id") ? ("id", query["id"].ToString()) : ("path", path);
         var target = $"v1/originals:preview?{name}={Uri.EscapeDataString(value)}&size={Uri.EscapeDataString(size)}";
 
-        // The browser scales the stored file if the budget is used up, or if the edge runs release 0.4.
+        // The browser scales the stored file if the budget is used up.
         var stored = BrowserFormats.Contains(query["format"].ToString()) && OriginalPath.Check(path) is null
             ? "../_api/" + OriginalPaths.GetApiPath(path)
             : null;

@@ -8,7 +8,7 @@ namespace Millrace.Queue.Rabbit.Members;
 
 /// <summary>
 /// Decides from the announcements of the region's processes whether this one has the region's object store and number
-/// of cells. An unknown store is no mismatch, because release 0.5 announces nothing. Thread-safe.
+/// of cells. An unknown store is no mismatch. Thread-safe.
 /// </summary>
 public sealed partial class RegionMembership
 {

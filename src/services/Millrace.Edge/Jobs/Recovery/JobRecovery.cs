@@ -18,7 +18,7 @@ internal sealed partial class JobRecovery(
     IObjectStore store, ITicketQueue queue, IOptions<JobsOptions> options, TimeProvider time, ILogger<JobRecovery> log,
     ulong leaseId) : BackgroundService
 {
-    /// <summary>The key prefix of the leases. Edges of release 0.5 share the cleanup, but recover nothing.</summary>
+    /// <summary>The key prefix of the leases.</summary>
     public const string LeasePrefix = "recoverers/";
 
     // While no queue drains, a pass can only delete entries, and would read the whole backlog to find them.
