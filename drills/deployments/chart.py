@@ -12,7 +12,7 @@ from .model import ROOT, CheckError, require, run
 from .runtime import Runtime
 
 CHART = "packaging/helm/millrace"
-RELEASE_0_4 = "c3ffbf79"
+LAST_RELEASE = "e5f3592b"
 HOSTS = {"host": "images.test", "accountHost": "account.test"}
 TRUST: Json = {"settings": {"Proxies": {"Trusted": ["10.42.7.0/24"]}}}
 PLACEMENT: Json = {
@@ -43,10 +43,10 @@ class Helm:
 def helm_values(runtime: Runtime) -> Iterator[str]:
     with start_server(runtime) as environment:
         helm = Helm(environment, runtime.directory / "data")
-        run("bash", "-eo", "pipefail", "-c", f'git archive {RELEASE_0_4} {CHART} | tar -x -C "$0"', helm.directory)
+        run("bash", "-eo", "pipefail", "-c", f'git archive {LAST_RELEASE} {CHART} | tar -x -C "$0"', helm.directory)
         for mode in ("single", "region"):
             for option in ("--reset-values", "--reuse-values"):
-                yield f"upgrade from the chart of 0.4, with mode={mode} and {option}"
+                yield f"upgrade from the last release's chart, with mode={mode} and {option}"
                 check_upgrade(helm, mode, option)
         yield "pod options apply to all roles or to one"
         check_options(helm)
@@ -54,7 +54,7 @@ def helm_values(runtime: Runtime) -> Iterator[str]:
         check_brokers(helm)
         yield "unquoted numbers work, and mistakes cause warnings"
         check_mistakes(helm)
-        yield "an empty storage size works as in 0.4, with a warning"
+        yield "an empty storage size is rejected"
         check_empty_storage(helm)
         yield "HTTPRoutes replace the Ingress, with the same paths and Services"
         check_routes(helm)
@@ -137,14 +137,12 @@ def check_mistakes(helm: Helm) -> None:
 
 
 def check_empty_storage(helm: Helm) -> None:
-    values: Json = {"single": {"storage": ""}}
-    helm.apply("volatile", values, chart=helm.directory / CHART)
-    before = helm.get("volatile")["volatile-serve"]
-    notes = helm.apply("volatile", values)
-    after = helm.get("volatile")["volatile-serve"]
-    require_equal(after["metadata"]["uid"], before["metadata"]["uid"])
-    require_equal(after["spec"]["template"]["spec"]["volumes"][0], {"name": "data", "emptyDir": {}})
-    require("no storage" in notes, f"No warning mentions the storage: {notes}")
+    try:
+        helm.apply("volatile", {"single": {"storage": ""}})
+    except CheckError as error:
+        require("Set a size" in str(error), f"The error does not ask for a size: {error}")
+    else:
+        raise CheckError("The chart accepted an empty storage size")
 
 
 def check_proxies(helm: Helm) -> None:

@@ -35,14 +35,15 @@ The objects of one role. The argument has:
 A role that serves clients is probed only for its own state, because a shared dependency would remove all its pods from
 the Service. The other roles receive no traffic, and their full check stops a rollout with wrong addresses.
 
-A listener whose host is not an IP address accepts IPv4 and, if the node has it, IPv6. Release 0.4 rejects the usual "*"
-in --metrics-urls.
+A listener whose host is not an IP address accepts IPv4 and, if the node has it, IPv6. --metrics-urls needs a valid URL,
+so it cannot have the usual "*".
 */}}
 {{- define "millrace.workload" -}}
 {{- $root := .root }}
 {{- $spec := fromYaml .spec }}
 {{- $name := printf "%s-%s" $root.Release.Name .role }}
 {{- $options := include "millrace.options" (dict "root" $root "values" .values "spec" $spec "name" $name) | fromJson }}
+{{- if and (hasKey .values "storage") (not .values.storage) }}{{ fail (printf "The storage of %s is empty. Set a size, such as 20Gi." .role) }}{{ end }}
 {{- $kind := ternary "StatefulSet" "Deployment" (hasKey .values "storage") }}
 {{- if and (eq $kind "StatefulSet") (gt (len $name) 52) }}{{ fail (printf "The name %s has more than 52 characters. Use a shorter release name." $name) }}{{ end -}}
 apiVersion: apps/v1
