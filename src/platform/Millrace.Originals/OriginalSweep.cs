@@ -18,6 +18,9 @@ public sealed class OriginalSweep
     private const int BatchSize = 1_000;
     private const int ConcurrencyMax = 8;
 
+    // An empty object that records the end of the migration. It sorts after the sweeps' claims.
+    private static readonly ObjectKey TrashNamesStored = ObjectKey.Parse(OriginalKeys.Sweeps + "trash-names");
+
     private readonly IObjectStore _store;
     private readonly CommitLog _log;
     private readonly IndexTree _tree;
@@ -57,7 +60,7 @@ public sealed class OriginalSweep
         {
             await _trash.ExpireAsync(markers.Key, now, limit: null, cancellationToken);
 
-            // An older release deletes states without their markers.
+            // The sweep of release 0.4 deleted states and left their markers.
             foreach (var marker in markers)
             {
                 if (await _store.HeadAsync(OriginalKeys.Node(marker.Tenant, marker.Name), cancellationToken) is null)
@@ -65,6 +68,23 @@ public sealed class OriginalSweep
             }
         });
         if (failure is not null) throw failure;
+    }
+
+    /// <summary>
+    /// Adds a commit for each tenant whose latest one lacks <see cref="IndexCommit.Trash"/>, so that readers need not
+    /// search for the trash. After one complete run on a store, this method does nothing.
+    /// </summary>
+    public async Task StoreTrashNamesAsync(CancellationToken cancellationToken)
+    {
+        if (await _store.HeadAsync(TrashNamesStored, cancellationToken) is not null) return;
+        var tenants = await ListTenantsAsync(cancellationToken).ToListAsync(cancellationToken);
+        var failure = await VisitAsync(tenants, Limit(cancellationToken), async (tenant, canceled) =>
+        {
+            var latest = await _log.ReadLatestAsync(tenant, IndexCommit.None, canceled);
+            if (latest is { Number: > 0, Trash: null }) await _trash.TouchAsync(tenant);
+        });
+        if (failure is not null) throw failure;
+        await _store.PutAsync(TrashNamesStored, Stream.Null, 0, PutMode.Replace, cancellationToken);
     }
 
     /// <summary>While space is low, deletes the garbage that no reader needs.</summary>

@@ -74,6 +74,26 @@ public sealed class OriginalTrashTests
     }
 
     [Fact]
+    public async Task StoreTrashNames_AddsOneCommitForAnIdleTenant_AndRunsOnce()
+    {
+        var log = new CommitLog(_harness.Store);
+        await PutAsync(_harness.Open(), "a", "old");
+        await TrashAsync("a");
+        await PutAsync(_harness.Open(), "b", "live");
+        DropTrashProperty();
+
+        await _harness.Open().Sweep.StoreTrashNamesAsync(Cancel);
+
+        var migrated = await log.ReadLatestAsync(Tenant, IndexCommit.None, Cancel);
+        Assert.NotNull(migrated.Trash);
+        Assert.Equal(["old"], await ReadTrashAsync());
+        Assert.Equal("live", await ReadAsync(_harness.Open(), "b"));
+        DropTrashProperty();
+        await _harness.Open().Sweep.StoreTrashNamesAsync(Cancel);
+        Assert.Equal(migrated.Number, (await log.ReadLatestAsync(Tenant, IndexCommit.None, Cancel)).Number);
+    }
+
+    [Fact]
     public async Task Entry_WhoseFileIsLiveInARestoredIndex_LeavesTheFileWhenItExpires()
     {
         var log = new CommitLog(_harness.Store);
