@@ -34,12 +34,6 @@ internal static class MillraceCommand
     public static ParseResult Parse(IReadOnlyList<string> arguments) => CreateFor(arguments).Parse(arguments switch
     {
         [ConvertCommand.Name, ..] => ConvertFlags.AddValues(arguments),
-
-        // The released name is not listed, because it is easily confused with "plans".
-        ["plan", ..] => [PlanCommand.Name, .. arguments.Skip(1)],
-
-        // This released name is not listed either, so that one command manages the quarantine.
-        ["poison", ..] => [QuarantineCommand.Name, QuarantineCommand.Strikes.Name, .. arguments.Skip(1)],
         _ => arguments,
     });
 

@@ -149,19 +149,6 @@ public sealed partial class ConfigTests
     }
 
     [Fact]
-    public async Task Serve_WhenAVariableOverridesTheFile_WarnsOnlyIfTheValuesDiffer()
-    {
-        await using var service = await ServiceProcess.LaunchAsync(
-            """{"Worker": {"Pool": {"Spares": 0, "QueueMax": 7}}}""",
-            ("Worker__Pool__Spares", "1"), ("Worker__Pool__QueueMax", "7"));
-
-        const string told = "Worker:Pool:Spares: the environment variable Worker__Pool__Spares overrides the value in ";
-        await Wait.UntilAsync(
-            () => service.Process.Errors.Contains(told, StringComparison.Ordinal), "the override is logged");
-        Assert.DoesNotContain("Worker__Pool__QueueMax", service.Process.Errors, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task Manage_WhenAnotherRolesSettingIsInvalid_StartsWithAWarning()
     {
         using var data = new TemporaryDirectory();

@@ -203,15 +203,6 @@ public sealed class FileObjectStoreTests
     }
 
     [Fact]
-    public void Open_WithLegacyDirectoryLayout_Throws()
-    {
-        using var folder = new StoreDirectory();
-        Directory.CreateDirectory(Path.Combine(folder.Options.Folder, ".tmp"));
-
-        Assert.Equal(ObjectStoreFault.Refused, Assert.Throws<ObjectStoreException>(() => folder.Open()).Fault);
-    }
-
-    [Fact]
     public async Task Open_WithSchemaVersion1_MigratesEveryObject()
     {
         using var folder = new StoreDirectory();

@@ -13,9 +13,6 @@ namespace Millrace.Hosting.Configuration;
 /// </param>
 internal sealed record ConfiguredSetting(string Key, string? Value, string Origin, bool IsForUs)
 {
-    /// <summary>Whether the setting comes from an environment variable.</summary>
-    public bool IsVariable => Origin == DescribeVariable(Key);
-
     /// <summary>Whether the setting comes from imgproxy's variables or defaults.</summary>
     public bool IsFromImgproxy => Origin is ImgproxyVariables.Origin or ImgproxyDefaults.Origin;
 

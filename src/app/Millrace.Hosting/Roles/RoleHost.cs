@@ -41,7 +41,6 @@ internal static partial class RoleHost
         ReadableSecrets.Warn(app.Logger, builder.Configuration.AsEnumerable());
         var given = ConfiguredSetting.Read(builder.Configuration);
         foreach (var file in Settings.FindImplicitFiles(builder.Configuration)) LogImplicitFile(app.Logger, file);
-        OverriddenSettings.Warn(app.Logger, given);
         OtherRolesSettings.Warn(app.Logger, given, builder.Services);
         app.Services.StartCollectingMetrics();
         CertificateMetrics.Observe(app.Services);

@@ -9,7 +9,7 @@ namespace Millrace.Plan;
 /// </summary>
 internal static class PlanCommand
 {
-    public const string Name = "capacity";
+    private const string Name = "capacity";
 
     private static readonly Option<FileInfo?> Measure = new("--measure")
     {

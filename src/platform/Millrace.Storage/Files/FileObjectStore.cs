@@ -43,7 +43,6 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         (_options, _time, _openedAt) = (options.Value, time, time.GetUtcNow());
         _newId = newId;
         WriteAccess.Require("Storage:Files:Folder", _options.Folder);
-        ThrowIfLegacyLayout(_options.Folder);
         ThrowIfDatabaseIsLost(_options);
         _files = new ContentFiles(_options.Folder);
         _space = new DiskSpaceGuard(_options);
@@ -175,16 +174,6 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             $"'{options.Folder}' has stored files, but their database {DatabaseName} is missing or empty. Put it back, "
             + "or restore a backup. To start with an empty store instead, move "
             + $"'{Path.Combine(options.Folder, ContentFiles.RootName)}' away.");
-    }
-
-    // A ".tmp" directory indicates the legacy layout without a database, whose objects this version cannot read.
-    private static void ThrowIfLegacyLayout(string folder)
-    {
-        if (!Directory.Exists(Path.Combine(folder, ".tmp"))) return;
-        throw new ObjectStoreException(
-            ObjectStoreFault.Refused,
-            $"The object store in '{folder}' uses an old layout that this version cannot read. Move the directory to "
-            + "another location, where the older version can still read it.");
     }
 
     // A file that is still being written is never deleted, because it is both locked and too recent. A file from before
