@@ -35,14 +35,25 @@ public static class RecordSchemas
     private static JsonNode Refine(OpenApiDocument document, JsonSchemaExporterContext context, JsonNode schema)
     {
         var type = Nullable.GetUnderlyingType(context.TypeInfo.Type) ?? context.TypeInfo.Type;
-        if (!context.Path.IsEmpty && GetName(type) is { } name)
-        {
-            GetSchema(document, type);
-            return new JsonObject { ["$ref"] = "#/components/schemas/" + name };
-        }
+        if (!context.Path.IsEmpty && CreateReference(document, type) is { } reference) return reference;
+        if (context.TypeInfo.Kind == JsonTypeInfoKind.Dictionary) RefineValues(document, context.TypeInfo, schema);
         if (type == typeof(long) || type == typeof(int)) schema["format"] = "int64";
         if (context.PropertyInfo is { } property) RefineProperty(property, schema);
         return schema;
+    }
+
+    // Returns null for a type that is described inline.
+    private static JsonObject? CreateReference(OpenApiDocument document, Type type)
+    {
+        if (GetName(type) is not { } name) return null;
+        GetSchema(document, type);
+        return new() { ["$ref"] = "#/components/schemas/" + name };
+    }
+
+    // The exporter omits the schema of a dictionary's values if they have a converter.
+    private static void RefineValues(OpenApiDocument document, JsonTypeInfo dictionary, JsonNode schema)
+    {
+        if (CreateReference(document, dictionary.ElementType!) is { } values) schema["additionalProperties"] = values;
     }
 
     private static void RefineProperty(JsonPropertyInfo property, JsonNode schema)

@@ -65,6 +65,18 @@ public sealed partial class RouteCoverageTests
         Assert.Equal(["3XX"], download.EnumerateObject().Select(each => each.Name).Where(name => name[0] == '3'));
     }
 
+    [Fact]
+    public async Task Document_DescribesTheNamedTransformsOfAJob()
+    {
+        await using var server = await JobServer.StartAsync();
+
+        var schemas = (await ReadDocumentAsync(server)).GetProperty("components").GetProperty("schemas");
+
+        var transforms = schemas.GetProperty("JobRequest").GetProperty("properties").GetProperty("transforms");
+        var values = transforms.GetProperty("additionalProperties");
+        Assert.Equal("#/components/schemas/Transform", values.GetProperty("$ref").GetString());
+    }
+
     private static void AssertDescribed(JsonElement value, JsonElement schema)
     {
         if (value.ValueKind == JsonValueKind.Array)
