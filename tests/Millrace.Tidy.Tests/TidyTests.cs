@@ -63,6 +63,10 @@ public sealed class TidyTests
         AssertNone(Repository.Code.SelectMany(ShapeRules.OrderedFailures));
 
     [Fact]
+    public void Problems_AreReturnedInResults() =>
+        AssertNone(Repository.Code.Where(IsProduct).SelectMany(ErrorRules.ProblemsBesideValues));
+
+    [Fact]
     public void Types_HaveNoForbiddenSuffix() => AssertNone(Repository.Code.SelectMany(ShapeRules.TypeNames));
 
     [Fact]
