@@ -127,7 +127,7 @@ public static class EdgeComposition
         RegionHeader.Use(app);
         StatusComposition.Use(app);
         app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
-        OriginalsComposition.UseUploadCors(app);
+        SignedUploadEndpoint.UseCors(app);
         ImageUrlComposition.Use(app);
     }
 

@@ -66,7 +66,8 @@ public static class UrlSigner
         _ => null,
     };
 
-    private static bool IsBaseUrl(string text) => IsPathText(text)
+    /// <summary>Returns whether a text is an HTTP or HTTPS URL to which a path can be appended.</summary>
+    public static bool IsBaseUrl(string text) => IsPathText(text)
         && Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https";
 
     // Clients would encode or remove the other characters, which would invalidate the signature.

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Objects;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
@@ -20,15 +21,22 @@ internal sealed class BodyReader(
     /// <param name="admitted">The request's admission grant, which limits the buffered bytes.</param>
     /// <param name="bytesMax">A limit on the size of the image, in addition to that of the admission grant.</param>
     /// <exception cref="OperationCanceledException">The client disconnected.</exception>
-    public async Task<Result<Upload, Problem>> ReadAsync(
-        HttpContext context, MediaKind media, AdmissionPermit admitted, long bytesMax = long.MaxValue)
+    public Task<Result<Upload, Problem>> ReadAsync(
+        HttpContext context, MediaKind media, AdmissionPermit admitted, long bytesMax = long.MaxValue) =>
+        ReadAsync(context, admitted, token => ReadUploadAsync(context.Request, media, admitted, bytesMax, token));
+
+    /// <summary>Runs a function that reads the request body, within a <see cref="BodyDeadline"/>.</summary>
+    /// <exception cref="OperationCanceledException">The client disconnected.</exception>
+    public async Task<Result<T, Problem>> ReadAsync<T>(
+        HttpContext context, AdmissionPermit admitted, Func<CancellationToken, Task<Result<T, Problem>>> read)
+        where T : notnull
     {
         using var span = EdgeActivities.StartRead();
         // Admission has checked that the declared length fits. The client may never send that much.
         admitted.Shrink(HashedBuffer.InitialBytes);
         using var rejection = CancellationTokenSource.CreateLinkedTokenSource(admitted.Shed);
         using var slow = new CancellationTokenSource(SlowAfter, time);
-        var upload = ReceiveAsync(context, media, admitted, bytesMax, rejection.Token);
+        var upload = ReceiveAsync(context, admitted, read, rejection.Token);
         await ((Task)upload).WaitAsync(slow.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (upload.IsCompleted) return await upload;
 
@@ -60,22 +68,30 @@ internal sealed class BodyReader(
         return Describe(context, e);
     }
 
-    private async Task<Result<Upload, Problem>> ReceiveAsync(
-        HttpContext context, MediaKind media, AdmissionPermit admitted, long bytesMax,
+    private async Task<Result<Upload, Problem>> ReadUploadAsync(
+        HttpRequest request, MediaKind media, AdmissionPermit admitted, long bytesMax,
         CancellationToken cancellationToken)
+    {
+        using var form = new UploadReader(Math.Min(bytesMax, admitted.Limits.BytesMax), admitted, media);
+        var problem = media is MediaKind.Multipart or MediaKind.SingleFileForm
+            ? await form.ReadPartsAsync(request, cancellationToken)
+            : await form.ReadRawAsync(request, cancellationToken);
+        var reading = problem is null ? form.Take() : problem;
+        if (reading.Value is { } upload) metrics.Read(upload.Source.Length + upload.Watermark.Length);
+        return reading;
+    }
+
+    private async Task<Result<T, Problem>> ReceiveAsync<T>(
+        HttpContext context, AdmissionPermit admitted, Func<CancellationToken, Task<Result<T, Problem>>> read,
+        CancellationToken cancellationToken)
+        where T : notnull
     {
         using var deadline = StartDeadline(context, cancellationToken);
         try
         {
-            using var form = new UploadReader(Math.Min(bytesMax, admitted.Limits.BytesMax), admitted);
-            var problem = media == MediaKind.Multipart
-                ? await form.ReadPartsAsync(context.Request, deadline.Token)
-                : await form.ReadRawAsync(context.Request, deadline.Token);
-            var reading = problem is null ? form.Take() : problem;
-            if (reading.Value is { } upload) metrics.Read(upload.Source.Length + upload.Watermark.Length);
-            return reading;
+            return await read(deadline.Token);
         }
-        catch (IOException e)
+        catch (IOException e) when (e is not ObjectStoreException)
         {
             // Kestrel throws BadHttpRequestException, or a plain IOException if a chunk size overflows.
             return ToProblem(context, e);

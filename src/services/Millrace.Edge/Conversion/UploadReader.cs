@@ -12,7 +12,7 @@ namespace Millrace.Edge.Conversion;
 /// Reads the source image and watermark from a request body. Disposing the instance releases any buffers that
 /// <see cref="Take"/> has not transferred.
 /// </summary>
-internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : IDisposable
+internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted, MediaKind media) : IDisposable
 {
     private const string FileField = "file";
     private const string WatermarkField = "watermark";
@@ -22,6 +22,7 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : ID
 
     private HashedBuffer? _file;
     private HashedBuffer? _watermark;
+    private bool _hasFileName;
 
     /// <summary>Reads a body that consists of the image itself.</summary>
     public ValueTask<Problem?> ReadRawAsync(HttpRequest request, CancellationToken cancellationToken)
@@ -57,7 +58,11 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : ID
     public Result<Upload, Problem> Take()
     {
         if (_file is null)
-            return CreateProblem($"The field '{FileField}' is missing.") with { ClosesConnection = false };
+        {
+            var found =
+                media == MediaKind.SingleFileForm ? "The form has no file." : $"The field '{FileField}' is missing.";
+            return CreateProblem(found) with { ClosesConnection = false };
+        }
         var upload = new Upload(_file, _watermark);
         (_file, _watermark) = (null, null);
         return upload;
@@ -74,18 +79,33 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : ID
     {
         while (await reader.ReadNextSectionAsync(cancellationToken) is { } section)
         {
-            var problem = await ReadPartAsync(section, bytesExpected, cancellationToken);
+            var problem = media == MediaKind.SingleFileForm
+                ? await ReadIfFileAsync(section, bytesExpected, cancellationToken)
+                : await ReadPartAsync(section, bytesExpected, cancellationToken);
             if (problem is not null) return problem;
         }
         return null;
     }
 
+    // A part without a file name counts only if it is the field "file" and the form has no other file. FilePond sends
+    // such a part with the file's field name.
+    private ValueTask<Problem?> ReadIfFileAsync(
+        MultipartSection section, long? bytesExpected, CancellationToken cancellationToken)
+    {
+        var hasFileName = section.AsFileSection() is not null;
+        if (hasFileName && _hasFileName) return new(CreateProblem("The form has more than one file."));
+        var isFile = hasFileName || (_file is null && GetName(section) == FileField);
+        if (!isFile) return default;
+        _hasFileName = hasFileName;
+        _file?.Dispose();
+        _file = new HashedBuffer(bytesMax, bytesExpected);
+        return FillAsync(_file, section.Body, null, cancellationToken);
+    }
+
     private ValueTask<Problem?> ReadPartAsync(
         MultipartSection section, long? bytesExpected, CancellationToken cancellationToken)
     {
-        var name = section.GetContentDispositionHeader() is { } header
-            ? HeaderUtilities.RemoveQuotes(header.Name).ToString()
-            : "";
+        var name = GetName(section);
         switch (name)
         {
             case FileField when _file is null:
@@ -106,12 +126,21 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted) : ID
         HashedBuffer buffer, Stream body, HashedBuffer? other, CancellationToken cancellationToken) =>
         buffer.FillAsync(body, GetLength(other), admitted, cancellationToken);
 
+    private static string GetName(MultipartSection section) => section.GetContentDispositionHeader() is { } header
+        ? HeaderUtilities.RemoveQuotes(header.Name).ToString()
+        : "";
+
     private static long GetLength(HashedBuffer? buffer) => buffer?.Bytes.Length ?? 0;
 
     private static string DescribeUnknownField(string name) =>
         $"Unknown form field '{FieldProblems.Truncate(name)}'. Only '{FileField}' and '{WatermarkField}' are allowed; "
         + $"transform parameters belong in the query string.{NearestName.Hint(name, [FileField, WatermarkField])}";
 
-    private static Problem CreateProblem(string found) =>
-        Problem.Create(ProblemKinds.BadMultipart, found) with { ClosesConnection = true };
+    private Problem CreateProblem(string found)
+    {
+        var problem = media == MediaKind.SingleFileForm
+            ? new(ProblemKinds.BadMultipart, $"{found} Send exactly one file, under any field name.")
+            : Problem.Create(ProblemKinds.BadMultipart, found);
+        return problem with { ClosesConnection = true };
+    }
 }

@@ -15,6 +15,8 @@ internal static class OriginalOperations
     public const string Undecodable =
         "Whether a file that the server cannot decode may replace an original. Default: false.";
 
+    public const string UploadBody = "The image, or a multipart form with one file under any field name.";
+
     private static readonly ProblemKind[] CommonProblems =
     [
         ProblemKinds.BadParameter, ProblemKinds.TenantSuspended, ProblemKinds.RegionNotAllowed,
@@ -35,7 +37,7 @@ internal static class OriginalOperations
         OriginalProblems.DigestMismatch, OriginalProblems.FormatNotAllowed, OriginalProblems.ReplacingTooFast,
         OriginalProblems.Undecodable, ProblemKinds.QueueFull, ProblemKinds.QueueDeadline, ProblemKinds.QueueUnavailable,
         ProblemKinds.NoKernel, ProblemKinds.WorkerLost, ProblemKinds.Held, ProblemKinds.TooManyFrames,
-        OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull,
+        OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull, ProblemKinds.BadMultipart,
     ];
 
     private static readonly Response[] Stored =
@@ -53,7 +55,7 @@ internal static class OriginalOperations
             DescribePath(), Query(UploadRules.RemoveLocationName, Removal, Flag(Removal)),
             Query(OriginalEndpoint.AllowUndecodableName, Undecodable, Flag(Undecodable)), .. DescribeUploadHeaders(),
         ],
-        Body = document => new() { Required = true, Description = "The image.", Content = DescribeFile(document) },
+        Body = document => new() { Required = true, Description = UploadBody, Content = DescribeFile(document) },
         Problems = [.. KeyProblems, OriginalProblems.BadPath, .. UploadProblems, .. CommonProblems],
     };
 
@@ -61,8 +63,7 @@ internal static class OriginalOperations
     {
         Parameters =
         [
-            Query(
-                SignedUploadEndpoint.Token, "The token in the URL that signOriginalUpload returned.", isRequired: true),
+            Query(UploadAuthorizer.Token, "The token in the URL that signOriginalUpload returned.", isRequired: true),
             .. DescribeUploadHeaders(),
         ],
         Body = Put.Body,

@@ -13,6 +13,9 @@ internal static class OriginalResponse
         OriginalProblems.PreconditionFailed,
         "Another file exists at this path and was not changed. Choose another path, or set overwrite to true.");
 
+    public static Problem PathErased { get; } =
+        new(OriginalProblems.UploadUrlInvalid, "The path has been erased since the URL was issued. Request a new URL.");
+
     public static Problem StoreFull { get; } =
         new(ProblemKinds.StoreFull, "The server has no space for the file. Ask the operator to free up disk space.")
         {
@@ -51,6 +54,7 @@ internal static class OriginalResponse
         WriteStatus.Damaged => Problem.Create(OriginalProblems.Corrupt),
         WriteStatus.MayNotReplace => Problem.Create(OriginalProblems.Undecodable),
         WriteStatus.ClaimTaken => Problem.Create(OriginalProblems.UploadUrlUsed),
+        WriteStatus.Erased => PathErased,
         WriteStatus.NotFound => Problem.Create(OriginalProblems.NotFound),
         WriteStatus.PreconditionFailed => PreconditionFailed(result.Before),
         WriteStatus.TrashLimitExceeded => Problem.Create(OriginalProblems.TrashLimitExceeded) with

@@ -41,10 +41,11 @@ internal sealed partial class OriginalSweepService(
             await TryAsync(
                 async () => isClaimed = await sweep.TryClaimAsync(options.Value.SweepInterval, cancellationToken));
             if (!isClaimed) continue;
-            await TryAsync(() => EraseTenantsAsync(sweep, cancellationToken));
+            await TryAsync(() => EraseTenantsAsync(library, cancellationToken));
             await ExpireAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
             await ExpireAsync(() => sweep.ExpireTrashAsync(cancellationToken));
             await ExpireAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
+            await ExpireAsync(() => library.Unfinished.DeleteExpiredAsync(cancellationToken));
             await TryAsync(() => sweep.FreeSpaceAsync(options.Value.GetGarbageLimit(), cancellationToken));
             await TryAsync(() => library.Store.CompactAsync(cancellationToken));
 
@@ -70,16 +71,19 @@ internal sealed partial class OriginalSweepService(
         library.IsLowOnSpace ? options.Value.GetGarbageLimit().Grace : options.Value.ReplacedKeep;
 
     // A tenant's absence from the table proves nothing, so the management service must confirm each erasure.
-    private async Task EraseTenantsAsync(OriginalSweep sweep, CancellationToken cancellationToken)
+    private async Task EraseTenantsAsync(OriginalLibrary library, CancellationToken cancellationToken)
     {
         if (feed is null || reader is null || identities?.Table is not { } table) return;
-        await foreach (var tenant in sweep.ListTenantsAsync(cancellationToken))
+        var tenants = library.Sweep.ListTenantsAsync(cancellationToken)
+            .Union(library.Unfinished.ListTenantsAsync(cancellationToken));
+        await foreach (var tenant in tenants)
         {
             if (table.FindTenant(tenant).Standing is KeyStatus.Live or KeyStatus.Suspended) continue;
             if (!await feed.IsErasedAsync(reader, tenant, cancellationToken)) continue;
             await TryAsync(async () =>
             {
-                await sweep.EraseAsync(tenant, cancellationToken);
+                await library.Unfinished.DeleteAsync(tenant, _ => true, cancellationToken);
+                await library.Sweep.EraseAsync(tenant, cancellationToken);
                 LogErased(tenant);
             });
         }

@@ -26,6 +26,7 @@ internal sealed class OriginalUploader(
         if (media == MediaKind.Unsupported)
             return Problem.Create(ProblemKinds.UnsupportedMediaType) with { ClosesConnection = true };
         if (media == MediaKind.Raw && length > order.BytesMax) return HashedBuffer.TooManyBytes(order.BytesMax);
+        if (media == MediaKind.Multipart) media = MediaKind.SingleFileForm;
         var bytes = length ?? HashedBuffer.InitialBytes;
         var admission = gate.Enter(call.Caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait);
         if (!admission.IsSuccess) return admission.Error;
@@ -52,7 +53,8 @@ internal sealed class OriginalUploader(
         return admitted.Pin() ?? await StoreAsync(call, order, upload, admitted.Limits);
     }
 
-    private async Task<Result<WriteResult, Problem>> StoreAsync(
+    /// <summary>Checks and stores a file, whose request must have a pinned admission permit.</summary>
+    public async Task<Result<WriteResult, Problem>> StoreAsync(
         ApiRequest call, UploadOrder order, Upload upload, ImageLimits limits)
     {
         var probed = Probe(upload, limits, order.Rules);
@@ -71,8 +73,6 @@ internal sealed class OriginalUploader(
 
     private static Result<ImageHeader, Problem> Probe(Upload upload, ImageLimits limits, UploadRules rules)
     {
-        if (!upload.Watermark.IsEmpty)
-            return Problem.Create(ProblemKinds.BadMultipart, "An original cannot include a watermark field.");
         var source = SourceCheck.Check(upload.Source.Span, 1, limits);
         if (source.Failure is { } failure) return Problem.Create(ProblemKinds.FromFailure(failure), source.Reason);
         if (rules.Check(source.Header!) is { } forbidden) return forbidden;

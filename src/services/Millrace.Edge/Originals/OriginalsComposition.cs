@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
@@ -24,6 +22,7 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
+        services.AddSingleton<UploadAuthorizer>().AddSingleton<TusEndpoint>().AddSingleton<TusReceiver>();
         services.AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
@@ -31,16 +30,6 @@ public static class OriginalsComposition
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
         return services;
     }
-
-    /// <summary>
-    /// Lets pages of every origin use signed upload URLs, which rely on no cookies or other ambient credentials. Call
-    /// this before adding the CORS policy of the other routes.
-    /// </summary>
-    internal static void UseUploadCors(WebApplication app) => app.UseWhen(
-        context => context.Request.Path == SignedUploadEndpoint.Path,
-        branch => branch.UseCors(policy => policy.AllowAnyOrigin().AllowAnyHeader().WithMethods(HttpMethods.Put)
-            .WithExposedHeaders("ETag", "Retry-After", ProblemWriter.JobHeader)
-            .SetPreflightMaxAge(TimeSpan.FromHours(1))));
 
     /// <summary>Maps the endpoints if stored originals are enabled.</summary>
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
@@ -60,10 +49,9 @@ public static class OriginalsComposition
         api.Map("PUT", one, OriginalOperations.Put, original.PutAsync).Requires(KeyScopes.OriginalsWrite);
         api.Map("DELETE", one, OriginalOperations.Delete, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
         var sign = services.GetRequiredService<SignUploadEndpoint>();
-        var signed = services.GetRequiredService<SignedUploadEndpoint>();
         api.Post<SignUploadRequest>(SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
             .Requires(KeyScopes.OriginalsWrite);
-        api.Map("PUT", SignedUploadEndpoint.Path, OriginalOperations.PutSigned, signed.HandleAsync).AllowAnonymous();
+        services.GetRequiredService<SignedUploadEndpoint>().Map(api);
         MapActions(api, services.GetRequiredService<OriginalActionsEndpoint>());
         MapTrash(api, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
     }

@@ -7,12 +7,13 @@ using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Imaging.Formats;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
 internal sealed class SignUploadEndpoint(
-    UploadTokens tokens, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
+    UploadTokens tokens, OriginalLibraries libraries, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
 {
     public const string Path = OriginalRequest.Path + ":sign-upload";
 
@@ -20,22 +21,25 @@ internal sealed class SignUploadEndpoint(
     {
         var caller = call.Caller;
         var keyHash = caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(call.Context).ToString();
+        var marks = libraries.Select(caller).ErasureMarks;
+        var stamp = await marks.ReadStampAsync(caller.Tenant, request.Path, call.RequestAborted);
         var grant = new UploadGrant(
             caller.Tenant, keyHash, request.Path,
             Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
             time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite,
             new(request.GetFormatNames(), request.PixelsMax, request.RemoveLocation),
-            request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null);
+            request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null, stamp);
         var token = await tokens.ProtectAsync(grant, call.RequestAborted);
         return ApiResponse.Json(new SignedUploadDto(
-            GetUrl(call.Http, token), HttpMethods.Put, grant.Path, OriginalPath.SourcePrefix + grant.Path,
-            grant.BytesMax, grant.ExpiresAt));
+            GetUrl(call.Http, request.BaseUrl, token), HttpMethods.Put, grant.Path,
+            OriginalPath.SourcePrefix + grant.Path, grant.BytesMax, grant.ExpiresAt));
     }
 
     // The caller may have used an internal address, so the region's public URL is preferred.
-    private string GetUrl(HttpRequest request, string token)
+    private string GetUrl(HttpRequest request, string? baseUrl, string token)
     {
-        var target = $"{SignedUploadEndpoint.Path}?{SignedUploadEndpoint.Token}={token}";
+        var target = $"{SignedUploadEndpoint.Path}?{UploadAuthorizer.Token}={token}";
+        if (baseUrl is not null) return baseUrl.TrimEnd('/') + target;
         return regions.Regions.FirstOrDefault(region => region.Name == regions.LocalName) is { } local
             ? JobRegions.GetUrl(local, target)
             : $"{request.Scheme}://{request.Host}{request.PathBase}{target}";

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Millrace.Edge.Api.Requests;
 using Millrace.Imaging.Formats;
+using Millrace.Urls.Inspection;
 using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.Originals;
@@ -9,6 +10,9 @@ internal sealed record SignUploadRequest(
     [property: Description("The only path that the URL can write.")] string Path) : ActionRequest
 {
     private const int SecondsMax = 604800;
+
+    [Description("Start of the resulting URL, such as https://img.example.com. Default: the service's public URL.")]
+    public string? BaseUrl { get; init; }
 
     [Description("Lifetime of the URL. Range: 1 to 604800. Default: 900.")]
     public long ExpiresInSeconds { get; init; } = 900;
@@ -38,6 +42,8 @@ internal sealed record SignUploadRequest(
     {
         if (ExpiresInSeconds is < 1 or > SecondsMax)
             return OriginalRequest.BadParameter("expiresInSeconds", $"an integer from 1 to {SecondsMax}");
+        if (BaseUrl is not null && !UrlSigner.IsBaseUrl(BaseUrl))
+            return OriginalRequest.BadParameter("baseUrl", "an HTTP or HTTPS URL without a query");
         if (BytesMax < 1) return OriginalRequest.BadParameter("bytesMax", "a positive integer");
         if (PixelsMax < 1) return OriginalRequest.BadParameter("pixelsMax", "a positive integer");
         var known = Enum.GetValues<ImageFormat>().Select(format => format.Name());

@@ -1,54 +1,44 @@
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Millrace.Core.Identity;
-using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
-using Millrace.Edge.Http.Callers;
-using Millrace.Edge.Http.Problems;
-using Millrace.Edge.Http.Regions;
 
 namespace Millrace.Edge.Originals;
 
-/// <summary>
-/// Handles <c>PUT /v1/signed-uploads?token=…</c>. The upload is authorized as if the API key that requested the URL
-/// had sent it, so revoking the key or suspending the tenant also disables the URL.
-/// </summary>
-internal sealed class SignedUploadEndpoint(
-    UploadTokens tokens, OriginalUploader uploader, ICallerSource callers, RateGate rates, IRegionDirectory regions,
-    TimeProvider time)
+/// <summary>Handles <c>/v1/signed-uploads?token=…</c>, which accepts a file as the body, in a form or by tus.</summary>
+internal sealed class SignedUploadEndpoint(UploadAuthorizer authorizer, OriginalUploader uploader, TusEndpoint tus)
 {
     public const string Path = "/v1/signed-uploads";
-    public const string Token = "token";
 
-    public async Task<ApiResponse> HandleAsync(ApiRequest call)
+    /// <summary>
+    /// Lets pages of every origin use signed upload URLs, which rely on no cookies or other ambient credentials. Call
+    /// this before adding the CORS policy of the other routes.
+    /// </summary>
+    public static void UseCors(WebApplication app) => app.UseWhen(
+        context => context.Request.Path == Path,
+        branch => branch.UseCors(policy => policy.AllowAnyOrigin().AllowAnyHeader()
+            .WithMethods(HttpMethods.Put, HttpMethods.Post, HttpMethods.Head, HttpMethods.Patch, HttpMethods.Delete)
+            .WithExposedHeaders(["ETag", "Retry-After", ProblemWriter.JobHeader, .. TusHeaders.Exposed])
+            .SetPreflightMaxAge(TimeSpan.FromHours(1))));
+
+    public void Map(ApiRoutes api)
     {
-        var context = call.Context;
-        var grant = await tokens.UnprotectAsync(context.Request.Query[Token].ToString(), context.RequestAborted);
-        if (grant is null) return Reject(OriginalProblems.UploadUrlInvalid);
-        if (grant.ExpiresAt <= time.GetUtcNow()) return Reject(OriginalProblems.UploadUrlExpired);
-        var found = await FindCallerAsync(context, grant);
-        if (!found.IsSuccess) return found.Error with { ClosesConnection = true };
-        var caller = found.Value;
-        if (regions.CheckResidency(caller) is { } problem) return problem with { ClosesConnection = true };
-        context.Features.Set(new AuthenticatedCaller(caller, TimeSpan.Zero));
-        if (rates.Check(context, caller) is { } limited) return limited;
-        var conditions = OriginalRequest.ReadConditions(context.Request.Headers);
+        api.Map("PUT", Path, OriginalOperations.PutSigned, UploadAsync).AllowAnonymous();
+        api.Map("POST", Path, TusOperations.Post, PostAsync).AllowAnonymous();
+        api.Map("OPTIONS", Path, TusOperations.Options, tus.HandleAsync).AllowAnonymous();
+        api.Map("HEAD", Path, TusOperations.Head, tus.HandleAsync).AllowAnonymous();
+        api.Map("PATCH", Path, TusOperations.Patch, tus.HandleAsync).AllowAnonymous();
+        api.Map("DELETE", Path, TusOperations.Delete, tus.HandleAsync).AllowAnonymous();
+    }
+
+    private Task<ApiResponse> PostAsync(ApiRequest call) =>
+        call.Http.Headers.ContainsKey(TusHeaders.Resumable) ? tus.HandleAsync(call) : UploadAsync(call);
+
+    private async Task<ApiResponse> UploadAsync(ApiRequest call)
+    {
+        var grant = await authorizer.AuthorizeAsync(call, mayHaveExpired: false);
+        if (!grant.IsSuccess) return grant.Error;
+        var conditions = OriginalRequest.ReadConditions(call.Http.Headers);
         if (!conditions.IsSuccess) return conditions.Error;
-
-        // The URL identifies the upload, so a repeated file does not conflict with its own result.
-        _ = context.Request.Headers.TryAdd(IdempotencyKey.Name, context.Request.Query[Token]);
-        return OriginalResponse.From(await uploader.UploadAsync(call, grant.ToOrder(conditions.Value)));
+        return OriginalResponse.From(await uploader.UploadAsync(call, grant.Value.ToOrder(conditions.Value)));
     }
-
-    private async Task<Result<Caller, Problem>> FindCallerAsync(HttpContext context, UploadGrant grant)
-    {
-        if (callers is not ApiKeyCallerSource keys) return new Caller(grant.Tenant, null, KeyScopes.Jobs, null, null);
-        if (!KeyHash.TryParse(grant.KeyHash, out var hash)) return Reject(OriginalProblems.UploadUrlInvalid);
-        var result = await keys.ReadAsync(context, hash);
-        return result.Error?.Kind == ProblemKinds.KeyUnknown
-            ? Reject(OriginalProblems.UploadUrlInvalid, "The API key that requested the URL is no longer valid.")
-            : result;
-    }
-
-    private static Problem Reject(ProblemKind kind, string found = "") =>
-        Problem.Create(kind, found) with { ClosesConnection = true };
 }

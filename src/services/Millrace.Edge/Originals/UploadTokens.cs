@@ -12,13 +12,17 @@ namespace Millrace.Edge.Originals;
 /// <param name="KeyHash">The hash of the API key that requested the URL, or null if keys are disabled.</param>
 /// <param name="Overwrite">Whether the upload may replace an existing original.</param>
 /// <param name="SingleUse">The ID of a URL that accepts only one upload, or null.</param>
+/// <param name="ErasureStamp">The path's stamp from <see cref="ErasureMarks"/> when the URL was signed.</param>
 internal sealed record UploadGrant(
     string Tenant, string? KeyHash, string Path, long BytesMax, DateTimeOffset ExpiresAt, bool Overwrite,
-    UploadRules? Rules = null, Guid? SingleUse = null)
+    UploadRules? Rules = null, Guid? SingleUse = null, string ErasureStamp = "")
 {
-    public UploadOrder ToOrder(WriteConditions conditions) => new(
-        Path, Overwrite ? conditions : conditions with { IfNoneMatch = [WriteConditions.Any] }, Rules ?? new(),
-        BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null);
+    public UploadOrder ToOrder(WriteConditions conditions)
+    {
+        conditions = conditions with { ErasureStamp = ErasureStamp };
+        if (!Overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
+        return new(Path, conditions, Rules ?? new(), BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null);
+    }
 }
 
 /// <summary>

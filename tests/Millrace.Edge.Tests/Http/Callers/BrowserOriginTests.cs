@@ -108,7 +108,7 @@ public sealed partial class BrowserOriginTests
                 "/v1/account/urls:explain", "/v1/account/urls:sign", "/v1/images:convert", "/v1/images:info",
                 Edge.Originals.SignedUploadEndpoint.Path,
             ],
-            accepted.Order(StringComparer.Ordinal));
+            accepted.Distinct().Order(StringComparer.Ordinal));
     }
 
     [Fact]

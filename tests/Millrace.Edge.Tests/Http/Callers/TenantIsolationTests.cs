@@ -98,7 +98,8 @@ public sealed class TenantIsolationTests
         IEnumerable<(string, string, KeyScopes?)> expected =
             Calls.Select(call => (call.Verb, call.Route, (KeyScopes?)call.Scope));
         // A signed upload has a token instead of a key. SignedUploadTests covers its isolation.
-        expected = expected.Append(("PUT", "/v1/signed-uploads", null));
+        foreach (var verb in (string[])["PUT", "POST", "OPTIONS", "HEAD", "PATCH", "DELETE"])
+            expected = expected.Append((verb, "/v1/signed-uploads", null));
         Assert.Equal(expected.Append(("GET", "/v1/service", null)).Order(), mapped.Order());
     }
 

@@ -62,7 +62,7 @@ internal static class OriginalProblems
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
         NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt, TrashLimitExceeded,
-        Archived,
+        Archived, .. TusProblems.All,
     ];
 
     /// <summary>Returns the error for a store failure that no retry can fix, or null for any other failure.</summary>

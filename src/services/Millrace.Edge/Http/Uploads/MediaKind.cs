@@ -14,6 +14,9 @@ internal enum MediaKind
 
     /// <summary>The image is in the multipart form field named file.</summary>
     Multipart,
+
+    /// <summary>The image is the only file in a multipart form, whose other fields are ignored.</summary>
+    SingleFileForm,
 }
 
 /// <summary>

@@ -1,0 +1,132 @@
+using Microsoft.AspNetCore.Http;
+using Millrace.Core.Objects;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>
+/// Handles resumable uploads to a signed URL: the tus protocol 1.0.0 with its extensions for creation, expiration and
+/// termination. An upload's own URL differs only in its query, so a proxy needs a rule for one path.
+/// </summary>
+internal sealed class TusEndpoint(
+    UploadAuthorizer authorizer, OriginalLibraries libraries, TusReceiver receiver, TimeProvider time)
+{
+    public const string UploadName = "upload";
+
+    public async Task<ApiResponse> HandleAsync(ApiRequest call)
+    {
+        var (request, response) = (call.Http.Headers, call.Context.Response.Headers);
+        response[TusHeaders.Resumable] = TusHeaders.Version;
+        response[TusHeaders.Versions] = TusHeaders.Version;
+        var method = (string?)request[TusHeaders.MethodOverride] ?? call.Http.Method;
+        if (!HttpMethods.IsOptions(method) && request[TusHeaders.Resumable] != TusHeaders.Version)
+            return Reject(Problem.Create(TusProblems.VersionUnsupported));
+
+        // The URL's lifetime only limits the start of an upload.
+        var grant = await authorizer.AuthorizeAsync(call, mayHaveExpired: !HttpMethods.IsPost(method));
+        if (!grant.IsSuccess) return grant.Error;
+        try
+        {
+            return await DispatchAsync(call, method, grant.Value);
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Full)
+        {
+            return Reject(OriginalResponse.StoreFull);
+        }
+    }
+
+    private async Task<ApiResponse> DispatchAsync(ApiRequest call, string method, UploadGrant grant)
+    {
+        if (HttpMethods.IsOptions(method)) return DescribeServer(call.Context.Response, grant);
+        if (HttpMethods.IsPost(method)) return await CreateAsync(call, grant);
+        if (await FindAsync(call, method) is not { } upload) return Reject(Problem.Create(TusProblems.NotFound));
+        if (HttpMethods.IsHead(method)) return DescribeUpload(call.Context.Response, upload);
+        if (HttpMethods.IsPatch(method)) return await AppendAsync(call, grant, upload);
+        if (!HttpMethods.IsDelete(method)) return Reject(Problem.Create(ProblemKinds.MethodNotAllowed));
+        await GetUploads(call).TerminateAsync(call.Tenant, upload.Id);
+        return ApiResponse.NoContent;
+    }
+
+    private static ApiResponse DescribeServer(HttpResponse response, UploadGrant grant)
+    {
+        response.Headers[TusHeaders.Extensions] = "creation,expiration,termination";
+        TusHeaders.SetBytes(response, TusHeaders.MaxSize, grant.BytesMax);
+        return ApiResponse.NoContent;
+    }
+
+    private async Task<ApiResponse> CreateAsync(ApiRequest call, UploadGrant grant)
+    {
+        var length = TusHeaders.ReadBytes(call.Http, TusHeaders.Length);
+        if (!length.IsSuccess) return Reject(length.Error);
+        if (length.Value == 0) return Reject(new(ProblemKinds.EmptyBody, "The file is empty. Choose an image."));
+        if (length.Value > grant.BytesMax) return HashedBuffer.TooManyBytes(grant.BytesMax);
+        var metadata = TusHeaders.ReadMetadata(call.Http);
+        if (!metadata.IsSuccess) return Reject(metadata.Error);
+
+        var id = await GetUploads(call).CreateAsync(
+            call.Tenant, HashUrl(call), length.Value, new(grant.Path, metadata.Value),
+            call.Caller.Limits?.StoredBytesMax);
+        if (id is null)
+            return Reject(Problem.Create(TusProblems.TooManyUploads) with { RetryAfter = TimeSpan.FromMinutes(1) });
+
+        // A concurrent erasure may have missed the new upload.
+        if (await authorizer.IsErasedAsync(call, grant))
+        {
+            await GetUploads(call).TerminateAsync(call.Tenant, id);
+            return Reject(OriginalResponse.PathErased);
+        }
+
+        // A relative URL is correct behind any proxy. Java resolves one that has only a query incorrectly.
+        var response = call.Context.Response;
+        response.Headers.Location = $"{Path.GetFileName(SignedUploadEndpoint.Path)}"
+            + $"?{UploadAuthorizer.Token}={Uri.EscapeDataString(UploadAuthorizer.GetToken(call))}&{UploadName}={id}";
+        TusHeaders.SetProgress(response, id, 0);
+        response.StatusCode = StatusCodes.Status201Created;
+        return ApiResponse.Written;
+    }
+
+    private static ApiResponse DescribeUpload(HttpResponse response, TusUpload upload)
+    {
+        TusHeaders.SetProgress(response, upload.Id, upload.Progress.Offset);
+        TusHeaders.SetBytes(response, TusHeaders.Length, upload.Id.Length);
+        if (upload.Metadata.Length > 0) response.Headers[TusHeaders.Metadata] = upload.Metadata;
+        return ApiResponse.NoContent;
+    }
+
+    private async Task<ApiResponse> AppendAsync(ApiRequest call, UploadGrant grant, TusUpload upload)
+    {
+        if (TusHeaders.CheckPatchType(call.Http) is { } unsupported) return Reject(unsupported);
+        var offset = TusHeaders.ReadBytes(call.Http, TusHeaders.Offset);
+        if (!offset.IsSuccess) return Reject(offset.Error);
+        if (offset.Value != upload.Progress.Offset) return Reject(Problem.Create(TusProblems.OffsetMismatch));
+        var remaining = upload.Id.Length - offset.Value;
+        if (call.Http.ContentLength > remaining) return Reject(PartWriter.TooLong(upload.Id));
+
+        if (remaining > 0) offset = await receiver.ReceiveAsync(call, grant, upload.Id, upload.Progress);
+        if (!offset.IsSuccess) return Reject(offset.Error);
+        TusHeaders.SetProgress(call.Context.Response, upload.Id, offset.Value);
+        return ApiResponse.NoContent;
+    }
+
+    private async Task<TusUpload?> FindAsync(ApiRequest call, string method)
+    {
+        if (UploadId.Parse(call.GetQueryValue(UploadName) ?? "") is not { } id) return null;
+        if (id.UrlHash != HashUrl(call) || id.ExpiresAt <= time.GetUtcNow()) return null;
+        if (HttpMethods.IsHead(method)) await receiver.WaitForRunningAsync(id, call.RequestAborted);
+        var uploads = GetUploads(call);
+        if (await uploads.FindAsync(call.Tenant, id, call.RequestAborted) is { } record)
+            return new(id, await uploads.GetParts(call.Tenant, id).MeasureAsync(call.RequestAborted), record.Metadata);
+        return await uploads.IsCompleteAsync(id, call.RequestAborted) ? new(id, new(id.Length, 0), "") : null;
+    }
+
+    private UnfinishedUploads GetUploads(ApiRequest call) => libraries.Select(call.Caller).Unfinished;
+
+    private static string HashUrl(ApiRequest call) => OriginalRequest.Hash(UploadAuthorizer.GetToken(call));
+
+    private static Problem Reject(Problem problem) => problem with { ClosesConnection = true };
+
+    private sealed record TusUpload(UploadId Id, UploadProgress Progress, string Metadata);
+}
