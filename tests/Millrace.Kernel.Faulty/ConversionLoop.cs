@@ -40,6 +40,6 @@ internal static class ConversionLoop
     {
         ExternalCodecs.Load();
         OptionalCodecs.Load(OptionalCodec.HeicInput, announce: _ => { }, HeifLibrary.Load);
-        Accelerators.Load(WarmUp.CreateSample, announce: _ => { });
+        Accelerators.Load(WarmUp.CreateSample, (codec, load) => OptionalCodecs.Load(codec, announce: _ => { }, load));
     }
 }

@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Millrace;
 using Millrace.Connections;
+using Millrace.Convert;
 using Millrace.Help;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
@@ -10,7 +11,7 @@ using Millrace.Hosting.Configuration;
 var parsed = MillraceCommand.Parse(args);
 if (UsageErrors.Find(parsed) is { Count: > 0 } errors) return UsageErrors.Print(parsed, errors);
 if (MillraceCommand.TryWriteOverview(parsed) is { } helpExitCode) return helpExitCode;
-EnvironmentProxy.Install();
+if (args is not [ConvertCommand.Name, ..]) EnvironmentProxy.Install();
 if (parsed.CommandResult.Children.Any(given => given is OptionResult { Option.Name: "--urls", Implicit: false }))
     Settings.PreferListenUrls();
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration

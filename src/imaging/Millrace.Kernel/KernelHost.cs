@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Kernel.Conversion;
@@ -48,16 +49,27 @@ public static class KernelHost
             return ReportUsageError($"fault injection is not available in a production build. Unset {FaultSwitch}.");
 
         var missing = KernelSandbox.ApplyLimits(settings);
-        FontCache.Configure();
-        InstalledFonts.Open();
         var channel = new FrameChannel();
         ParentWatch.Start();
         var converter = new Converter(settings.Limits) { VideoTime = settings.VideoTime };
-        WarmUp.Run(channel.Announce, settings.Limits.AllowVideo);
-        FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
+        Load(settings, channel.Announce);
         missing.AddRange(KernelSandbox.Enable());
         channel.SendHello(new KernelHello(DescribeBuild(), missing) { CodecProblems = OptionalCodecs.Problems });
         return RequestLoop.Run(channel, converter, settings, onImage);
+    }
+
+    private static void Load(KernelSettings settings, Action<OptionalCodec?> announce)
+    {
+        // A managed kernel loads its assemblies by running all of its code.
+        if (!settings.Formats.IsEmpty && !RuntimeFeature.IsDynamicCodeCompiled)
+        {
+            WarmUp.RunFor(settings.Formats, announce);
+            return;
+        }
+        FontCache.Configure();
+        InstalledFonts.Open();
+        WarmUp.Run(announce, settings.Limits.AllowVideo);
+        FontAccess.Redirect(hasPdfium: ExternalCodecs.CanRead(ImageFormat.Pdf));
     }
 
     private static string DescribeBuild()

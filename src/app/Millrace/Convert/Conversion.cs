@@ -1,10 +1,5 @@
-using Microsoft.Extensions.Options;
 using Millrace.Hosting;
-using Millrace.Hosting.Logging;
-using Millrace.Imaging.Formats;
-using Millrace.Worker;
 using Millrace.Worker.Kernels;
-using Millrace.Worker.Pool;
 
 namespace Millrace.Convert;
 
@@ -35,19 +30,11 @@ internal static class Conversion
             byte[] watermark = arguments.WatermarkPath is { } path
                 ? await ImageFile.ReadAsync(path, BytesMax, cancellationToken)
                 : [];
-            await using var services = Compose(arguments, [.. work.Items.Select(item => item.Input).Distinct()]);
-            var pool = services.GetRequiredService<KernelPool>();
-            await pool.StartAsync(cancellationToken);
-            var report = await ConvertAllAsync(pool, arguments, work, watermark, cancellationToken);
-            await pool.StopAsync(CancellationToken.None);
+            var report = await ConvertAllAsync(arguments, work, watermark, cancellationToken);
             report.Print();
             work.PrintCollisions();
             work.Content?.PrintSkipped();
             return report.Failed == 0 ? work.Result : ExitCode.Failed;
-        }
-        catch (OptionsValidationException exception)
-        {
-            return Fail(string.Join("; ", exception.Failures));
         }
         catch (OperationCanceledException)
         {
@@ -63,40 +50,22 @@ internal static class Conversion
     }
 
     private static async Task<Report> ConvertAllAsync(
-        KernelPool pool, ConvertArguments arguments, WorkList work, byte[] watermark,
-        CancellationToken cancellationToken)
+        ConvertArguments arguments, WorkList work, byte[] watermark, CancellationToken cancellationToken)
     {
+        var images = work.Items.GroupBy(item => item.Input).ToList();
+        await using var kernels = new ConvertKernels(arguments, images.ConvertAll(image => image.Key), BytesMax);
+        if (images.Count > 1) await kernels.StartAsync(cancellationToken);
         var report = new Report(TimeProvider.System, work.Items.Count) { Skipped = work.Content?.Failed ?? 0 };
-        var converter = new ImageConverter(pool, watermark, BytesMax, report)
+        var converter = new ImageConverter(kernels, watermark, BytesMax, report)
         {
             Target = work.Target,
             InPlace = arguments.InPlace ? new(arguments.Query) : null,
         };
         await report.ShowAsync(() => Parallel.ForEachAsync(
-            work.Items.GroupBy(item => item.Input),
-            new ParallelOptions
-            {
-                MaxDegreeOfParallelism = pool.Concurrency + 1,
-                CancellationToken = cancellationToken,
-            },
+            images,
+            new ParallelOptions { MaxDegreeOfParallelism = kernels.Count + 1, CancellationToken = cancellationToken },
             async (items, cancel) => await converter.ConvertAsync(items.Key, [.. items], cancel)));
         return report;
-    }
-
-    private static ServiceProvider Compose(ConvertArguments arguments, List<string> inputs)
-    {
-        var services = new ServiceCollection();
-        var settings = new Dictionary<string, string?> { ["Worker:Pool:Sandbox"] = arguments.Sandbox.ToString() };
-        var kernels = arguments.Kernels ?? Math.Min(inputs.Count, new KernelPoolOptions().KernelsMax);
-        settings["Worker:Pool:Kernels"] = FormattableString.Invariant($"{kernels}");
-        // Directories contribute no videos, so any video has been named explicitly.
-        var hasVideo = inputs.Exists(input => ImageFormats.Videos.Any(
-            format => input.EndsWith(format.Extension(), StringComparison.OrdinalIgnoreCase)));
-        services.AddSingleton(new ImageLimits { BytesMax = BytesMax, AllowVideo = hasVideo });
-        services.AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(settings).Build());
-        services.AddLogging(logging => ConsoleLog.Use(logging, asJson: false, LogLevel.Warning));
-        services.AddKernelPool();
-        return services.BuildServiceProvider();
     }
 
     private static int Fail(string reason, int exitCode = ExitCode.Unusable)

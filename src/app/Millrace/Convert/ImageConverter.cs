@@ -2,14 +2,13 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
-using Millrace.Worker.Pool;
 
 namespace Millrace.Convert;
 
 /// <summary>
 /// Reads an image once and writes all of its sizes. Sizes that need the same decoded pixels go to a kernel together.
 /// </summary>
-internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long bytesMax, Report report)
+internal sealed class ImageConverter(ConvertKernels kernels, byte[] watermark, long bytesMax, Report report)
 {
     /// <summary>The output directory, or null if the output is a file.</summary>
     public TargetDirectory? Target { get; init; }
@@ -22,6 +21,7 @@ internal sealed class ImageConverter(KernelPool pool, byte[] watermark, long byt
     {
         if (await ReadAsync(input, items, cancellationToken) is not { } source) return;
         report.AddInput(source.Length);
+        var pool = await kernels.GetPoolAsync(source, items, cancellationToken);
         var header = items.Count > 1 ? HeaderProbe.Read(source).Value : null;
         Transform?[] left = [.. items.Select(item => item.Transform)];
         for (var first = 0; first < left.Length; first++)

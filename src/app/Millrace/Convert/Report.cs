@@ -10,8 +10,6 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
 {
     private const double Kilo = 1024;
     private const int NamesMax = 10;
-    private readonly IAnsiConsole _console = AnsiConsole.Create(
-        new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error) });
     private readonly long _start = time.GetTimestamp();
     private readonly Lock _lock = new();
     private readonly List<(string Path, string Reason)> _failures = [];
@@ -37,14 +35,12 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : "");
 
     /// <summary>Runs the work. Shows a progress bar if stderr is a terminal and there is more than one image.</summary>
-    public async Task ShowAsync(Func<Task> work)
+    public Task ShowAsync(Func<Task> work) => total <= 1 || Console.IsErrorRedirected ? work() : ShowBarAsync(work);
+
+    private async Task ShowBarAsync(Func<Task> work)
     {
-        if (total <= 1 || Console.IsErrorRedirected)
-        {
-            await work();
-            return;
-        }
-        await _console.Progress()
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error) });
+        await console.Progress()
             .Columns(
                 new SpinnerColumn(), new ProgressBarColumn(), new TaskDescriptionColumn(), new RemainingTimeColumn())
             .StartAsync(async progress =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 
 namespace Millrace.Imaging.KernelProtocol;
 
@@ -7,6 +8,7 @@ namespace Millrace.Imaging.KernelProtocol;
 public sealed record KernelSettings
 {
     private const string VideoFlag = "video";
+    private const string FormatsPrefix = "formats=";
 
     private static readonly TimeSpan DefaultVideoTime = TimeSpan.FromSeconds(10);
 
@@ -28,6 +30,12 @@ public sealed record KernelSettings
     /// <summary>The estimated CPU time above which a keyframe replaces the requested frame of a video.</summary>
     public TimeSpan VideoTime { get; init; } = DefaultVideoTime;
 
+    /// <summary>
+    /// The raster formats of all sources and results, or an empty set if the kernel must handle any request. With a
+    /// set, the kernel starts sooner, but has no other codecs and no fonts.
+    /// </summary>
+    public FormatSet Formats { get; init; }
+
     /// <summary>Formats the settings as positional command-line arguments.</summary>
     public IReadOnlyList<string> ToArguments() =>
     [
@@ -35,12 +43,22 @@ public sealed record KernelSettings
         Format(Limits.ScansMax), Format(Limits.OutputPixelsMax), Format(Limits.OutputSideMax), Format(DataBytesMax),
         Format(CpuSecondsMax), Format(Limits.MemoryBytesMax),
         .. Limits.AllowVideo ? [Format(VideoTime.Ticks), VideoFlag] : (string[])[],
+        .. Formats.IsEmpty ? (string[])[] : [FormatsPrefix + Formats],
     ];
 
     /// <summary>
     /// Parses the output of <see cref="ToArguments"/>. Returns null if a number is missing, malformed or not positive.
     /// </summary>
     public static KernelSettings? Parse(IReadOnlyList<string> arguments)
+    {
+        if (arguments is not [.., var last] || !last.StartsWith(FormatsPrefix, StringComparison.Ordinal))
+            return ParseLimits(arguments);
+        var names = last[FormatsPrefix.Length..].Split(',');
+        var formats = FormatSet.From(ImageFormats.OutputFormats.Where(format => names.Contains(format.Name())));
+        return ParseLimits([.. arguments.SkipLast(1)]) is { } settings ? settings with { Formats = formats } : null;
+    }
+
+    private static KernelSettings? ParseLimits(IReadOnlyList<string> arguments)
     {
         var allowsVideo = arguments is [.., VideoFlag];
         var numbers = new long[allowsVideo ? 11 : 10];

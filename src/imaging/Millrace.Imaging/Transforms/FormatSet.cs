@@ -18,6 +18,13 @@ public readonly record struct FormatSet
     internal static ParameterValue<FormatSet> Value { get; } =
         new("a comma-separated list of jpeg, png, webp and avif", Read);
 
+    public static FormatSet From(IEnumerable<ImageFormat> formats)
+    {
+        var set = default(FormatSet);
+        foreach (var format in formats) set = set.With(format);
+        return set;
+    }
+
     public bool Contains(ImageFormat format) => (_bits & (1 << (int)format)) != 0;
 
     public FormatSet With(ImageFormat format) => new(_bits | (1 << (int)format));

@@ -16,25 +16,26 @@ internal static class Accelerators
 
     /// <summary>Loads and tests each installed library. Must be called before the sandbox is enabled.</summary>
     /// <param name="getSample">Returns a small file in the given format.</param>
-    public static void Load(Func<ImageFormat, byte[]> getSample, Action<OptionalCodec?> announce)
+    /// <param name="loadIfNeeded">Runs the action that loads and tests a codec, unless the codec is not needed.</param>
+    public static void Load(Func<ImageFormat, byte[]> getSample, Action<OptionalCodec, Action> loadIfNeeded)
     {
         LoadDecoder(OptionalCodec.FastAvifInput, Dav1dDecoder.Load, () => Dav1dDecoder.Version, HeifSource.Open);
         LoadDecoder(OptionalCodec.FastHeicInput, De265Decoder.Load, () => De265Decoder.Version, HeifSource.Open);
         LoadDecoder(OptionalCodec.FastWebpInput, WebpSource.Load, () => WebpSource.Version, WebpSource.Open);
-        OptionalCodecs.Load(OptionalCodec.FastAvifOutput, announce, () =>
+        loadIfNeeded(OptionalCodec.FastAvifOutput, () =>
         {
             AomEncoder.Load();
             if (AomEncoder.Version is not null) Confirm(OptionalCodec.FastAvifOutput, CanEncode());
         });
-        OptionalCodecs.Load(OptionalCodec.FastPng, announce, () =>
+        loadIfNeeded(OptionalCodec.FastPng, () =>
         {
             DeflateLibrary.Load();
-            if (DeflateLibrary.IsInstalled) Confirm(OptionalCodec.FastPng, CanRestore(getSample(ImageFormat.Png)));
+            if (DeflateLibrary.IsInstalled) Confirm(OptionalCodec.FastPng, CanRestore(CodecSamples.Heic));
         });
 
         void LoadDecoder(
             OptionalCodec codec, Action load, Func<Version?> version, Func<byte[], ImageHeader, IPlanarSource?> open) =>
-            OptionalCodecs.Load(codec, announce, () =>
+            loadIfNeeded(codec, () =>
             {
                 load();
                 if (version() is null) return;

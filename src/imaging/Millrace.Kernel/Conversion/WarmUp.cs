@@ -53,12 +53,22 @@ internal static class WarmUp
         var samples = ImageFormats.OutputFormats.Except([ImageFormat.Heic, ImageFormat.Jxl]).ToDictionary(
             format => format, CreateSample);
         foreach (var (format, sample) in samples) Decode(converter, format, sample);
-        LoadOptionalCodecs(converter, announce);
-        Accelerators.Load(format => samples[format], announce);
+        OptionalCodecs.Load(OptionalCodec.PdfInput, announce, ExternalCodecs.LoadPdf);
+        LoadOptionalCodecs(converter, FormatSet.From(ImageFormats.OutputFormats), format => samples[format], announce);
         if (loadsVideo) OptionalCodecs.Load(OptionalCodec.VideoInput, announce, () => LoadVideo(converter));
         Convert(converter, SvgSamples.CreateCompressed(), [], "format=png");
         if (RuntimeFeature.IsDynamicCodeCompiled) LoadManagedCode(converter, samples);
         ConverterMemory.Release();
+    }
+
+    /// <summary>Loads only the codecs of some raster formats into a native kernel.</summary>
+    public static void RunFor(FormatSet formats, Action<OptionalCodec?> announce)
+    {
+        var converter = new Converter(new ImageLimits());
+
+        // Of the codecs in libvips, only those for AVIF open files when they are first used.
+        if (formats.Contains(ImageFormat.Avif)) Decode(converter, ImageFormat.Avif, CreateSample(ImageFormat.Avif));
+        LoadOptionalCodecs(converter, formats, CreateSample, announce);
     }
 
     private static void LoadManagedCode(Converter converter, Dictionary<ImageFormat, byte[]> samples)
@@ -78,21 +88,29 @@ internal static class WarmUp
         ConvertInvalid(converter, "plain text"u8.ToArray());
     }
 
-    private static void LoadOptionalCodecs(Converter converter, Action<OptionalCodec?> announce)
+    private static void LoadOptionalCodecs(
+        Converter converter, FormatSet formats, Func<ImageFormat, byte[]> getSample, Action<OptionalCodec?> announce)
     {
-        OptionalCodecs.Load(OptionalCodec.PdfInput, announce, ExternalCodecs.LoadPdf);
         LoadDecoder(OptionalCodec.HeicInput, HeifLibrary.Load, CodecSamples.Heic);
         LoadDecoder(OptionalCodec.JxlInput, JxlLibrary.Load, CodecSamples.Jxl);
         LoadEncoder(OptionalCodec.HeicOutput);
         LoadEncoder(OptionalCodec.JxlOutput);
+        Accelerators.Load(getSample, Load);
 
-        void LoadDecoder(OptionalCodec codec, Action load, byte[] sample) => OptionalCodecs.Load(codec, announce, () =>
+        // Any result can become a PNG to keep its transparency, and TIFF uses the same library.
+        void Load(OptionalCodec codec, Action loadAndTest)
+        {
+            if (codec == OptionalCodec.FastPng || formats.Contains(codec.Format))
+                OptionalCodecs.Load(codec, announce, loadAndTest);
+        }
+
+        void LoadDecoder(OptionalCodec codec, Action load, byte[] sample) => Load(codec, () =>
         {
             load();
             Decode(converter, codec.Format, sample);
         });
 
-        void LoadEncoder(OptionalCodec codec) => OptionalCodecs.Load(codec, announce, () =>
+        void LoadEncoder(OptionalCodec codec) => Load(codec, () =>
         {
             if (ExternalCodecs.CanWrite(codec.Format)) _ = CreateSample(codec.Format);
         });

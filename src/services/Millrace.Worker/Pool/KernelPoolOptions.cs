@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Transforms;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Worker.Pool;
@@ -24,6 +25,9 @@ public sealed record KernelPoolOptions
 {
     public const string Section = "Worker:Pool";
 
+    /// <summary>The highest value of <see cref="Kernels"/>.</summary>
+    public const int KernelsLimit = 1024;
+
     private const long MemoryBytesDefault = 1L << 30;
     private const long LargeMemoryBytesDefault = 3L << 30;
     private const long TotalMemoryBytesMin = 64L << 20;
@@ -39,7 +43,7 @@ public sealed record KernelPoolOptions
     /// number of processors plus one, one per 80 MiB of <see cref="TotalMemoryBytesMax"/>, and what the limit on tasks
     /// allows.
     /// </summary>
-    [Range(1, 1024)] public int? Kernels { get; init; }
+    [Range(1, KernelsLimit)] public int? Kernels { get; init; }
 
     /// <summary>The number of images that can be converted concurrently.</summary>
     public int KernelsMax => Kernels ?? PoolSizing.GetDefaultKernels(this);
@@ -191,6 +195,12 @@ public sealed record KernelPoolOptions
 
     /// <summary>A kernel that is not needed is retired after one to two of these periods.</summary>
     internal TimeSpan IdlePeriod { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <inheritdoc cref="Imaging.KernelProtocol.KernelSettings.Formats"/>
+    internal FormatSet Formats { get; private init; }
+
+    /// <summary>Returns options for kernels that load only some formats, or all for an empty set.</summary>
+    public KernelPoolOptions LimitFormats(FormatSet formats) => this with { Formats = formats };
 
     /// <summary>Returns the resource limits for one image.</summary>
     /// <param name="isLarge">Whether the source image or the result exceeds 12.5 megapixels.</param>

@@ -19,6 +19,7 @@ internal sealed partial class KernelStarter(
         DataBytesMax = (options.GetKernelLimits(isLarge: true).MemoryBytes * 3 / 2) + KernelEnvironment.StackBytes,
         CpuSecondsMax = (int)Math.Ceiling(options.GetKernelLimits(isLarge: true).Processor.TotalSeconds) + 10,
         VideoTime = options.ConversionTimeout / 2,
+        Formats = options.Formats,
     };
 
     private ImmutableHashSet<string> _skippedCodecs = [];
