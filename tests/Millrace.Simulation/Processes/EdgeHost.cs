@@ -79,7 +79,8 @@ internal sealed class EdgeHost(Region region, int number)
         var store = new SimStore(region.Bucket, region.Network, process);
         var objects = new JobRepository(store);
         var acceptance = new JobAcceptance(
-            store, objects, queue, Jobs, process.Time, new SimLog<JobAcceptance>(process));
+            store, objects, queue, Jobs, process.Time, new JobEraser(store, objects, process.Time),
+            new SimLog<JobAcceptance>(process));
         var expiry = new JobExpiry(
             store, objects, queue, new JobMetrics(region), Jobs, process.Time, new SimLog<JobExpiry>(process));
         var sweep = new JobSweep(store, expiry, Jobs, process.Time, new SimLog<JobSweep>(process));

@@ -18,7 +18,7 @@ namespace Millrace.Edge.Jobs;
 /// </summary>
 internal sealed partial class JobAcceptance(
     IObjectStore store, JobRepository objects, ITicketQueue queue, IOptions<JobsOptions> options, TimeProvider time,
-    ILogger<JobAcceptance> log, WorkerStoreCheck? workerStores = null)
+    JobEraser eraser, ILogger<JobAcceptance> log, WorkerStoreCheck? workerStores = null)
 {
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PendingRetry = TimeSpan.FromSeconds(2);
@@ -162,6 +162,11 @@ internal sealed partial class JobAcceptance(
         try
         {
             record = await StoreObjectsAsync(draft, cancellationToken);
+            if (await eraser.IsSourceErasedAsync(record, cancellationToken))
+            {
+                await eraser.EraseAsync(record.Tenant, record.Id, cancellationToken);
+                return new(record, Problem.Create(ProblemKinds.SourceNotFound), false);
+            }
             isQueued = await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored;
             if (!isQueued) return new(record, CreateQueueProblem(ProblemKinds.QueueFull), false);
             await objects.MarkOpenAsync(record.Tenant, record.Id, cancellationToken);

@@ -43,7 +43,7 @@ public static class JobsComposition
         services.AddSingleton<NamedSourceReader>();
         services.AddSingleton<JobRequestReader>();
         services.AddSingleton<OpenJobLimiter>();
-        services.AddSingleton<JobAcceptance>();
+        services.AddSingleton<JobAcceptance>().AddSingleton<JobEraser>();
         services.AddSingleton<SubmitEndpoint>();
         services.AddSingleton<JobEndpoint>();
         services.AddSingleton<ResultEndpoint>();
