@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Options;
-using Millrace.Core.Objects;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Worker.Pool;
 
@@ -7,9 +6,7 @@ namespace Millrace.Worker;
 
 /// <summary>The identity of this worker: its name, its instance ID and its kernel build.</summary>
 /// <param name="newId">Generates a UUID. Called once, for the instance ID.</param>
-/// <param name="store">The identity of the worker's object store, or null if it is not reported to edges.</param>
-public sealed class LocalWorker(
-    KernelPool pool, IOptions<LeaseOptions> options, Func<Guid> newId, StoreIdentity? store = null)
+public sealed class LocalWorker(KernelPool pool, IOptions<LeaseOptions> options, Func<Guid> newId)
 {
     private readonly Guid _instance = newId();
 
@@ -22,5 +19,5 @@ public sealed class LocalWorker(
     /// <summary>
     /// The full identity. Read this property only after the pool has started, because it includes the build.
     /// </summary>
-    public WorkerIdentity Identity => new(Name, _instance, Build, pool.Concurrency) { Store = store?.Latest };
+    public WorkerIdentity Identity => new(Name, _instance, Build, pool.Concurrency);
 }

@@ -107,7 +107,7 @@ internal sealed class FakeHttpEdge : StubServer
     {
         using var socket = await context.WebSockets.AcceptWebSocketAsync();
         var hello = SessionMessages.ParseHello((await ReceiveAsync(socket))!)!;
-        Hellos.Enqueue(hello with { Store = context.Request.Headers[WorkerProtocolHttp.Store].FirstOrDefault() });
+        Hellos.Enqueue(hello);
         await WelcomeGate;
         _session = socket;
         await SendMessageAsync(SessionMessages.FormatWelcome(DateTimeOffset.UnixEpoch.AddYears(50)));

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Core.Objects;
 using Millrace.Core.Tickets;
 using Millrace.Core.WorkerProtocol;
 using Millrace.Imaging.Formats;
@@ -19,8 +18,7 @@ internal sealed class LinkedWorker : IAsyncDisposable
 
     public LinkedWorker(
         string secret = FakeHttpEdge.Secret, Func<EdgeLinkOptions, EdgeLinkOptions>? change = null,
-        long bytesMax = 1000,
-        StoreIdentity? store = null, TimeProvider? time = null)
+        long bytesMax = 1000, TimeProvider? time = null)
     {
         File.WriteAllText(_secretPath, secret + "\n");
         var options = new EdgeLinkOptions { SecretPath = _secretPath, ConnectTimeout = TimeSpan.FromSeconds(10) };
@@ -28,7 +26,6 @@ internal sealed class LinkedWorker : IAsyncDisposable
         services.AddSingleton<IConfiguration>(new ConfigurationBuilder().Build());
         services.AddLogging(logging => logging.AddProvider(Log));
         services.AddSingleton(new ImageLimits { BytesMax = bytesMax });
-        if (store is not null) services.AddSingleton(store);
         services.AddKernelPool().AddWorkerLeases().AddHttpEdgeLink();
         services.AddSingleton(Options.Create(change?.Invoke(options) ?? options));
         if (time is not null) services.AddSingleton(time);

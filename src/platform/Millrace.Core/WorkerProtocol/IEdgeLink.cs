@@ -98,10 +98,4 @@ public sealed class ClaimResult(
 /// <param name="Instance">A UUID generated at startup, which distinguishes workers that have the same name.</param>
 /// <param name="Build">The build identifier that the worker's kernels report.</param>
 /// <param name="Kernels">The number of images that the worker converts concurrently.</param>
-public sealed record WorkerIdentity(string Name, Guid Instance, string Build, int Kernels)
-{
-    /// <summary>
-    /// The <see cref="Objects.StoreIdentity"/> of the worker's object store, or null if the worker did not report one.
-    /// </summary>
-    public string? Store { get; init; }
-}
+public sealed record WorkerIdentity(string Name, Guid Instance, string Build, int Kernels);

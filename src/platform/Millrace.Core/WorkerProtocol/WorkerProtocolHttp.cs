@@ -55,11 +55,6 @@ public static class WorkerProtocolHttp
     public const string Worker = "Millrace-Worker";
 
     /// <summary>
-    /// The session request header that identifies the worker's object store (see <see cref="Objects.StoreIdentity"/>).
-    /// </summary>
-    public const string Store = "Millrace-Store";
-
-    /// <summary>
     /// The fetch request header that carries the ticket's attempt number, with the suffix <c>h</c> for a hedged
     /// (duplicate) ticket.
     /// </summary>

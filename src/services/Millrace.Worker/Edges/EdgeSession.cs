@@ -67,7 +67,7 @@ internal sealed class EdgeSession : IAsyncDisposable
         var session = new EdgeSession(connector, options, time);
         try
         {
-            await session.ConnectAsync(edge, connector, self.Store, cancellationToken);
+            await session.ConnectAsync(edge, connector, cancellationToken);
             await session.HandshakeAsync(self, cancellationToken);
         }
         catch (Exception exception)
@@ -120,14 +120,12 @@ internal sealed class EdgeSession : IAsyncDisposable
         _socket.Dispose();
     }
 
-    private async Task ConnectAsync(
-        Uri edge, EdgeConnector connector, string? store, CancellationToken cancellationToken)
+    private async Task ConnectAsync(Uri edge, EdgeConnector connector, CancellationToken cancellationToken)
     {
         _socket.Options.CollectHttpResponseDetails = true;
         _socket.Options.KeepAliveInterval = SessionStream.GetKeepAliveInterval(_options.PingInterval);
         _socket.Options.KeepAliveTimeout = SessionStream.KeepAliveTimeout;
         _socket.Options.SetRequestHeader("Authorization", connector.Secret.Authorization);
-        if (store is not null) _socket.Options.SetRequestHeader(WorkerProtocolHttp.Store, store);
         var scheme = edge.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeWss : Uri.UriSchemeWs;
         var address = new UriBuilder(new Uri(edge, WorkerProtocolHttp.SessionPath)) { Scheme = scheme }.Uri;
         await _socket.ConnectAsync(address, _invoker, cancellationToken);
