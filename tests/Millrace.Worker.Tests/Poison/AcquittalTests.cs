@@ -61,7 +61,7 @@ public sealed class AcquittalTests
     {
         await using var worker = await RunningWorker.StartAsync();
         worker.Ledger.LagReason = lag;
-        using var busy = await worker.Slots.Quarantine.EnterAsync(TestContext.Current.CancellationToken);
+        using var busy = await worker.Slots.Quarantine.AcquireAsync(1, TestContext.Current.CancellationToken);
 
         var requeueDelay = await worker.Queue.Put(worker.Ticket(Good) with { Strikes = strikes }, deliveries).End;
 
@@ -72,17 +72,17 @@ public sealed class AcquittalTests
     public async Task QuarantineSlot_AfterSuccess_IsHeldUntilAcquittalIsStored()
     {
         await using var worker = await RunningWorker.StartAsync();
-        var (line, known) = (worker.Slots.Quarantine, new TaskCompletionSource());
+        var known = new TaskCompletionSource();
         using var place = new KernelSlot(
             worker.Slots, Lane.Interactive, TimeProvider.System, TestContext.Current.CancellationToken);
         await place.TryEnterQuarantineAsync();
 
         place.KeepQuarantineUntil(known.Task);
         place.ReleaseSlots();
-        var before = line.InUse;
+        var before = worker.Slots.QuarantineInUse;
         known.SetResult();
 
-        Assert.Equal((1, 0), (before, line.InUse));
+        Assert.Equal((1, 0), (before, worker.Slots.QuarantineInUse));
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class AcquittalTests
         await using var worker = await RunningWorker.StartAsync();
         var loss = CreateLossStrike(worker, worker.Ticket(Good));
         await worker.Ledger.AddStrikeAsync(loss, TestContext.Current.CancellationToken);
-        using var busy = await worker.Slots.Quarantine.EnterAsync(TestContext.Current.CancellationToken);
+        using var busy = await worker.Slots.Quarantine.AcquireAsync(1, TestContext.Current.CancellationToken);
 
         Assert.Null(await worker.Queue.Put(worker.Ticket(Good, "width=50")).End);
         Assert.NotNull(await worker.Queue.Put(worker.Ticket(Good)).End);

@@ -50,11 +50,11 @@ public sealed class KernelSlotsTests : IDisposable
         var isIn = await suspect.TryEnterQuarantineAsync();
 
         Assert.True(isIn);
-        Assert.Equal((Full + 1, 1), (_slots.Credit.Tickets, _slots.Quarantine.InUse));
+        Assert.Equal((Full + 1, 1), (_slots.Credit.Tickets, _slots.QuarantineInUse));
         for (var other = 0; other < Full; other++)
             await CreateSlot().AcquireMemorySlotAsync().WaitAsync(Doubles.WaitTimeout, Cancel);
         suspect.Dispose();
-        Assert.Equal((Full, 0), (_slots.Credit.Tickets, _slots.Quarantine.InUse));
+        Assert.Equal((Full, 0), (_slots.Credit.Tickets, _slots.QuarantineInUse));
     }
 
     [Fact]

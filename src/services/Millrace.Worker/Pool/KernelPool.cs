@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -20,7 +21,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     private readonly ILogger _logger;
     private readonly KernelSupervisor _supervisor;
     private readonly SemaphoreSlim _largeResults;
-    private readonly QueueLimiter _slots;
+    private readonly ConcurrencyLimiter _slots;
     private readonly int _largeResultsMax;
     private Task? _starting;
     private volatile bool _stopping;
@@ -39,8 +40,8 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
         Concurrency = _options.KernelsMax;
         _largeResultsMax = _options.LargeResultsMax;
         _largeResults = new SemaphoreSlim(_largeResultsMax);
-        _slots = new QueueLimiter(Concurrency, _options.QueueMax);
-        metrics.Observe(() => _slots.Waiting, _supervisor.GetUsage);
+        _slots = new ConcurrencyLimiter(new() { PermitLimit = Concurrency, QueueLimit = _options.QueueMax });
+        metrics.Observe(() => (int)_slots.GetStatistics()!.CurrentQueuedCount, _supervisor.GetUsage);
     }
 
     /// <summary>The process IDs of the busy and idle kernels.</summary>
@@ -97,7 +98,7 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
     {
         _stopping = true;
         var start = _time.GetTimestamp();
-        while (_slots.InUse + _slots.Waiting > 0
+        while (_slots.GetStatistics()!.CurrentAvailablePermits < Concurrency
             && _time.GetElapsedTime(start) < _options.DrainTimeout
             && !cancellationToken.IsCancellationRequested)
         {
@@ -261,14 +262,15 @@ public sealed partial class KernelPool : IHostedService, IAsyncDisposable, IKern
             FormattableString.Invariant($"The {what} exceeds {_limits.BytesMax:N0} bytes (Limits:BytesMax)."));
     }
 
-    private async Task<(QueuePermit? Place, ConversionFailure Refusal)> EnterAsync(CancellationToken cancellationToken)
+    private async Task<(IDisposable? Place, ConversionFailure Refusal)> EnterAsync(CancellationToken cancellationToken)
     {
         if (_stopping) return (null, ConversionFailure.Stopping);
         using var timeout = new CancellationTokenSource(_options.QueueTimeout, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return (await _slots.EnterAsync(linked.Token), ConversionFailure.QueueFull);
+            var lease = await _slots.AcquireAsync(1, linked.Token);
+            return (lease.IsAcquired ? lease : null, ConversionFailure.QueueFull);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,5 +1,5 @@
+using System.Threading.RateLimiting;
 using Millrace.Core.Tickets;
-using Millrace.Worker.Pool;
 
 namespace Millrace.Worker.Scheduling;
 
@@ -23,7 +23,7 @@ internal sealed class KernelSlot(
 {
     private readonly bool _isLent = lent is not null;
     private LanePermit? _bytes = lent;
-    private QueuePermit? _quarantine;
+    private RateLimitLease? _quarantine;
     private Task _keepsQuarantine = Task.CompletedTask;
     private TimeSpan _waited;
     private bool _isExcluded;
@@ -32,7 +32,7 @@ internal sealed class KernelSlot(
     public bool IsQuarantined => _quarantine is not null;
 
     /// <summary>Whether all of the worker's quarantine slots are in use.</summary>
-    public bool IsQuarantineBusy => all.Quarantine.IsBusy;
+    public bool IsQuarantineBusy => all.Quarantine.GetStatistics()!.CurrentAvailablePermits == 0;
 
     /// <summary>
     /// Waits until the worker has capacity to hold another source image in memory. Call this before fetching the image.
@@ -56,9 +56,17 @@ internal sealed class KernelSlot(
     public async Task<bool> TryEnterQuarantineAsync(CancellationToken? stopping = null)
     {
         ReleaseRegularSlot();
-        _quarantine ??= stopping is { } only
-            ? await all.Quarantine.EnterAsync(only)
-            : await WaitAsync(token => all.Quarantine.EnterAsync(token).AsTask());
+        if (IsQuarantined) return true;
+
+        // A free slot is taken even if the time for waiting is used up.
+        var lease = all.Quarantine.AttemptAcquire();
+        if (!lease.IsAcquired)
+        {
+            lease = stopping is { } only
+                ? await all.Quarantine.AcquireAsync(1, only)
+                : await WaitAsync(token => all.Quarantine.AcquireAsync(1, token).AsTask());
+        }
+        if (lease.IsAcquired) _quarantine = lease;
         return IsQuarantined;
     }
 
@@ -124,7 +132,8 @@ internal sealed class KernelSlot(
     private async Task EndQuarantineAsync()
     {
         await _keepsQuarantine;
-        _quarantine?.Dispose();
+        // Two calls can resume concurrently, and a lease is not thread-safe.
+        Interlocked.Exchange(ref _quarantine, null)?.Dispose();
     }
 
     private void ReleaseRegularSlot()

@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Tickets;
@@ -27,6 +28,7 @@ internal sealed partial class KernelSlots
     private readonly EdgePaces _paces;
     private readonly ILogger _logger;
     private readonly FetchAhead _ahead;
+    private readonly int _quarantineKernels;
     private readonly int _excludedLeasesMax;
     private int _excludedLeases;
     private bool _isSlow;
@@ -41,10 +43,11 @@ internal sealed partial class KernelSlots
         _ahead = new FetchAhead(KernelCount, time);
         Bytes = new LaneLimiter(KernelCount + _ahead.Max);
         Kernels = new LaneLimiter(KernelCount);
-        Quarantine = new QueueLimiter(pool.Value.QuarantineKernels, pool.Value.QuarantineQueueMax);
-        _excludedLeasesMax = KernelCount + 1 + Quarantine.Capacity;
+        _quarantineKernels = pool.Value.QuarantineKernels;
+        Quarantine = new(new() { PermitLimit = _quarantineKernels, QueueLimit = pool.Value.QuarantineQueueMax });
+        _excludedLeasesMax = KernelCount + 1 + _quarantineKernels + pool.Value.QuarantineQueueMax;
         Credit = new LeaseCredit(KernelCount + 1, peak: 2 * (KernelCount + 1));
-        metrics.Observe(() => Credit.Tickets, () => paces.Median, () => Quarantine.InUse);
+        metrics.Observe(() => Credit.Tickets, () => paces.Median, () => QuarantineInUse);
     }
 
     /// <summary>The number of regular kernels.</summary>
@@ -65,7 +68,9 @@ internal sealed partial class KernelSlots
     /// <summary>
     /// Limits concurrent conversions in quarantine kernels, and the number of images waiting for one.
     /// </summary>
-    internal QueueLimiter Quarantine { get; }
+    internal ConcurrencyLimiter Quarantine { get; }
+
+    internal int QuarantineInUse => _quarantineKernels - (int)Quarantine.GetStatistics()!.CurrentAvailablePermits;
 
     /// <summary>
     /// Stops counting a lease toward the worker's lease limit, because the lease no longer needs a regular kernel.
