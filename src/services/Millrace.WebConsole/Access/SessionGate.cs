@@ -1,3 +1,4 @@
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
@@ -13,11 +14,12 @@ namespace Millrace.WebConsole.Access;
 internal sealed class SessionGate(
     RequestDelegate next, ConsoleEnvironment environment, ConsoleOptions options, IHostApplicationLifetime lifetime)
 {
-    private readonly CircuitSlots _slots = new(
-        options.ConnectionsMax, environment.IsOpen ? options.ConnectionsMax : options.ConnectionsMax / 10);
-
     // Operators have their own slots, so that tenants cannot lock them out.
-    private readonly CircuitSlots _operatorSlots = new(options.ConnectionsMax, options.ConnectionsMax / 10);
+    private readonly ConcurrencyLimiter _operatorSlots = new(new() { PermitLimit = options.ConnectionsMax });
+    private readonly ConcurrencyLimiter _tenantSlots = new(new() { PermitLimit = options.ConnectionsMax });
+
+    private readonly PartitionedRateLimiter<Visitor> _ownerSlots = LimitOwners(
+        environment.IsOpen ? options.ConnectionsMax : options.ConnectionsMax / 10, lifetime);
 
     public Task InvokeAsync(HttpContext context)
     {
@@ -49,21 +51,24 @@ internal sealed class SessionGate(
             context.Response.StatusCode = StatusCodes.Status404NotFound;
             return;
         }
-        // A tenant can create any number of keys, so its keys share one quota.
-        var owner = visitor.User?.ToString() ?? "";
-        var slots = visitor.User?.Operator is null ? _slots : _operatorSlots;
-        if (lifetime.ApplicationStopping.IsCancellationRequested || !slots.TryTake(owner))
+        using var ownerSlot = _ownerSlots.AttemptAcquire(visitor);
+        using var slot = (visitor.User?.Operator is null ? _tenantSlots : _operatorSlots).AttemptAcquire();
+        if (lifetime.ApplicationStopping.IsCancellationRequested || !ownerSlot.IsAcquired || !slot.IsAcquired)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             return;
         }
-        try
-        {
-            await next(context);
-        }
-        finally
-        {
-            slots.Release(owner);
-        }
+        await next(context);
+    }
+
+    // A tenant can create any number of keys, so its keys share one quota.
+    private static PartitionedRateLimiter<Visitor> LimitOwners(int circuitsMax, IHostApplicationLifetime lifetime)
+    {
+        var limiter = PartitionedRateLimiter.Create<Visitor, (bool IsOperator, string? Name)>(
+            visitor => RateLimitPartition.GetConcurrencyLimiter(
+                (visitor.User?.Operator is not null, visitor.User?.ToString()),
+                _ => new() { PermitLimit = circuitsMax }));
+        lifetime.ApplicationStopped.Register(limiter.Dispose);
+        return limiter;
     }
 }
