@@ -217,7 +217,7 @@ public sealed class ConvertTests : IDisposable
         { 2, "No images were found in", "EMPTY|OUT" },
         { 2, "/nowhere/mark.png", "PHOTO|OUT|--watermark|/nowhere/mark.png" },
         { 2, "watermark-gravity", "PHOTO|OUT|--watermark-gravity|south" },
-        { 2, "Kernels", "PHOTO|OUT|--kernels|0" },
+        { 2, "--kernels", "PHOTO|OUT|--kernels|0" },
         { 2, "output", "PHOTO" },
         { 2, "--in-place", "PHOTO|--in-place|--width|1,2" },
         { 2, "stdout", "PHOTO|-|--width|1,2" },

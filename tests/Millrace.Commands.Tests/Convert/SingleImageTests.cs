@@ -36,18 +36,6 @@ public sealed class SingleImageTests : IDisposable
         Assert.Equal(expected, File.ReadAllBytes(_folder[$"one.{to}"]));
     }
 
-    [Theory]
-    [InlineData("0")]
-    [InlineData("1025")]
-    public async Task Kernels_OutOfRange_IsAUsageError(string kernels)
-    {
-        var (exitCode, _, errors) = await MillraceProcess.RunAsync(
-            ["convert", TestFiles.PhotoPath("p16-fossa.jpg"), _folder["a.jpg"], "--kernels", kernels]);
-
-        Assert.Equal(2, exitCode);
-        Assert.Contains("--kernels", errors, StringComparison.Ordinal);
-    }
-
     private static async Task ConvertAsync(params string[] arguments)
     {
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(["convert", .. arguments]);
