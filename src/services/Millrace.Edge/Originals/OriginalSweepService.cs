@@ -44,6 +44,7 @@ internal sealed partial class OriginalSweepService(
             await TryAsync(() => EraseTenantsAsync(library, cancellationToken));
             await ExpireAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
             await ExpireAsync(() => sweep.ExpireTrashAsync(cancellationToken));
+            await ExpireAsync(() => sweep.StoreTrashNamesAsync(cancellationToken));
             await ExpireAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
             await ExpireAsync(() => library.Unfinished.DeleteExpiredAsync(cancellationToken));
             await TryAsync(() => sweep.FreeSpaceAsync(options.Value.GetGarbageLimit(), cancellationToken));
