@@ -50,22 +50,6 @@ public sealed class ReplacedServerTests
     }
 
     [Theory]
-    [InlineData("crop=10,20,30,40&rotate=90")]
-    [InlineData("crop=30,40&crop-ratio=1.5&gravity=north,5,6&rotate=270&flip=horizontal")]
-    public void CropBeforeRotation_AppliesToTenants_AndToWrittenOptions(string query)
-    {
-        var transform = TransformParser.Parse(query + "&centering=imgproxy").Value!.Transform;
-        var inherited = (ImageUrlRules.Default with { CropsBeforeRotation = true }).GetInheritedRules();
-        var written = UrlOptionWriter.Write(transform, cropsBeforeRotation: true);
-
-        var url = Read(string.Join('/', written.Options), inherited with { BaseUrl = "local:///" });
-
-        Assert.Empty(written.Unsupported);
-        Assert.Contains(written.Options, option => option.StartsWith("c:30:40", StringComparison.Ordinal));
-        Assert.Equal(Geometry.GetCropRegion(transform, 300, 200), Geometry.GetCropRegion(url.Transform, 300, 200));
-    }
-
-    [Theory]
     [InlineData("/w:150/plain/a", true)]
     [InlineData("//w:150/plain/a", true)]
     [InlineData("/w:151/plain/a", false)]

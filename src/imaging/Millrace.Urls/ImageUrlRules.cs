@@ -60,9 +60,6 @@ public sealed record ImageUrlRules
     /// <inheritdoc cref="ImageUrl.KeepsDamagedJpeg"/>
     public bool KeepsDamagedJpeg { get; init; }
 
-    /// <summary>Whether imgproxy's <c>crop</c> refers to the image before it is turned. Default: false.</summary>
-    public bool CropsBeforeRotation { get; init; }
-
     /// <summary>The encoder options that apply before the options of a URL. Default: none.</summary>
     public FormatChoices Choices { get; init; }
 
@@ -121,6 +118,5 @@ public sealed record ImageUrlRules
         WatermarkOpacity = WatermarkOpacity,
         AllowsLimits = AllowsLimits,
         KeepsHdr = KeepsHdr,
-        CropsBeforeRotation = CropsBeforeRotation,
     };
 }

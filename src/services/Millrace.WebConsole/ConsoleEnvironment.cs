@@ -18,9 +18,6 @@ public sealed record ConsoleEnvironment
     /// <summary>Whether the server runs without API keys.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>Whether the crop of an image URL refers to the image before it is turned.</summary>
-    public bool CropsBeforeRotation { get; init; }
-
     /// <summary>The URLs that this process may request for tenants, or null if other processes request them.</summary>
     public OutboundRules? Outbound { get; init; }
 

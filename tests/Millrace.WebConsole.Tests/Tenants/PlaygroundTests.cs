@@ -186,23 +186,6 @@ public sealed partial class PlaygroundTests(ConsoleFixture console)
         await page.Mouse.UpAsync();
     }
 
-    [Fact]
-    public async Task Url_OfATurnedCrop_FollowsTheServersCropOrder()
-    {
-        using var folder = new TemporaryDirectory();
-        folder.Write("a.jpg", Photo);
-        var settings = folder.Write("a.json", """{"Pictures": {"Url": {"CropBeforeRotation": true}}}"""u8.ToArray());
-        await using var server =
-            await ConsoleServer.ServeAsync("--kernels", "1", "--open", "--images", folder.Path, "--settings", settings);
-        var transform = Uri.EscapeDataString("crop=0,0,200,100&rotate=90&format=jpeg");
-        await using var tab =
-            await console.OpenAsync(server, null, $"playground?source=local:///a.jpg&transform={transform}");
-
-        var url = await ReadSnippetAsync(tab.Page, "URL", "rot:90");
-
-        Assert.Equal((ImageFormat.Jpeg, 100, 200), await PageActions.FetchAsync(url));
-    }
-
     private static async Task<string> ReadSnippetAsync(IPage page, string tab, string expected)
     {
         await page.Button(tab).ClickAsync();

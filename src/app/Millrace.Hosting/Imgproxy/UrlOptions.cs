@@ -68,13 +68,6 @@ public sealed record UrlOptions : IValidatableObject
     public bool KeepHdr { get; init; }
 
     /// <summary>
-    /// Whether <c>crop</c> refers to the image before <c>rotate</c> and <c>flip</c>, as in release 0.4, in the imgproxy
-    /// URLs of the server and of all tenants. In a region, set it for management too, which writes such URLs. Default:
-    /// false, which is imgproxy's order.
-    /// </summary>
-    public bool CropBeforeRotation { get; init; }
-
-    /// <summary>
     /// Whether PNG output has a palette whenever its source has one, as with <c>palette=source</c>. Default: false, or
     /// true for <c>millrace imgproxy</c>.
     /// </summary>
@@ -156,7 +149,6 @@ public sealed record UrlOptions : IValidatableObject
         PreferredFormats = PreferredFormats.Count == 0 ? null : ParseFormats(PreferredFormats),
         PassesSvg = PassSvg,
         KeepsHdr = KeepHdr,
-        CropsBeforeRotation = CropBeforeRotation,
         KeepsDamagedJpeg = KeepDamagedJpeg,
         Choices = new()
         {

@@ -6,7 +6,6 @@ using Millrace.Configuration;
 using Millrace.Core.Identity;
 using Millrace.Edge.Api.OpenApi;
 using Millrace.Edge.Internal;
-using Millrace.Hosting.Imgproxy;
 using Millrace.Management;
 using Millrace.Management.Operators;
 using Millrace.Management.Store;
@@ -29,11 +28,8 @@ internal static class ConsoleHosting
         // Any invalid value is reported later, together with the other settings errors.
         var setting = builder.Configuration[$"{ConsoleOptions.Section}:{nameof(ConsoleOptions.Enabled)}"];
         if (bool.TryParse(setting, out var isEnabled) && !isEnabled) return;
-        var cropOrder = builder.Configuration[$"{UrlOptions.Section}:{nameof(UrlOptions.CropBeforeRotation)}"];
-        var cropsBeforeRotation = bool.TryParse(cropOrder, out var isSet) && isSet;
         builder.Services.AddSingleton(services => new ConsoleHost(
-            services, () => describe(services) with { CropsBeforeRotation = cropsBeforeRotation },
-            services.GetRequiredService<Draining>().Closing));
+            services, () => describe(services), services.GetRequiredService<Draining>().Closing));
         builder.Services.AddSingleton(new HomePageLink(ConsoleHost.Path, "Web console"));
         // The console itself divides the connections into those of tenants and those of operators.
         builder.Services.AddOptions<KestrelServerOptions>().PostConfigure<IOptions<ConsoleOptions>>(

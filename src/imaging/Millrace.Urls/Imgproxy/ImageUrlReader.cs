@@ -50,7 +50,6 @@ public static class ImageUrlReader
             return wrongSource;
         if (!TryApplyFormat(format, ref draft))
             return Reject("format", format, UrlOptionCatalogue.Find("format")!.Arguments + NameHint);
-        draft.CropsSource |= rules.CropsBeforeRotation;
         if (draft.Format == ImageFormat.Svg && EditsContent(draft)) draft.Format = null;
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);

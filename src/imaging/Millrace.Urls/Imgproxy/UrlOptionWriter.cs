@@ -18,18 +18,15 @@ public static class UrlOptionWriter
         [ImageFormat.Jpeg, ImageFormat.Png, ImageFormat.Webp, ImageFormat.Avif];
 
     /// <param name="transform">A canonical transform from <see cref="TransformParser"/>.</param>
-    /// <param name="cropsBeforeRotation">The server's <see cref="ImageUrlRules.CropsBeforeRotation"/>.</param>
     /// <param name="overridesFocalPoint">Whether a centered crop must stay centered if there is a focal point.</param>
-    public static WrittenUrlOptions Write(
-        Transform transform, bool cropsBeforeRotation = false, bool overridesFocalPoint = false)
+    public static WrittenUrlOptions Write(Transform transform, bool overridesFocalPoint = false)
     {
         var equivalent = ToUrlTerms(transform);
-        var written = cropsBeforeRotation ? equivalent : TurnedCrop.FromSource(equivalent);
+        var written = TurnedCrop.FromSource(equivalent);
         string[] options = [.. UrlOptionSyntax.Write(CanonicalTransform.Normalize(written))];
         var isCentered = transform.Gravity == Gravity.Center && transform.CropGravity is null;
         if (overridesFocalPoint && isCentered && FocalPoint.CanAffect(transform)) options = [.. options, "g:ce"];
-        var rules = ImageUrlRules.Default with { CropsBeforeRotation = cropsBeforeRotation };
-        return new(options, FindDifferences(equivalent, options, rules));
+        return new(options, FindDifferences(equivalent, options));
     }
 
     // Replaces the parameters that URLs express in another way, and applies the defaults in which URLs differ.
@@ -69,11 +66,11 @@ public static class UrlOptionWriter
         return mark with { Gravity = gravity, Margin = 0, ScalePercent = 0, Size = mark.Size ?? new(scale, scale) };
     }
 
-    private static string[] FindDifferences(Transform expected, string[] options, ImageUrlRules rules)
+    private static string[] FindDifferences(Transform expected, string[] options)
     {
         // The format is left out of the comparison, because the URL's encoder options depend on the chosen format.
         var path = string.Concat(options.Where(option => option != UrlOptionSyntax.AutoFormat).Select(o => "/" + o));
-        var parsed = ImageUrlReader.Read($"/unsafe{path}/plain/local:///image", rules);
+        var parsed = ImageUrlReader.Read($"/unsafe{path}/plain/local:///image", ImageUrlRules.Default);
         if (!parsed.IsSuccess) return [parsed.Error.Option];
         var url = parsed.Value;
         ImageFormat[] formats = url.Format is { } named ? [named] : CommonFormats;

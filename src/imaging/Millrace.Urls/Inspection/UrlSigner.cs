@@ -111,7 +111,7 @@ public static class UrlSigner
             return "A preset with an image watermark cannot be combined with a transform. Use 'options' instead.";
         var isOriginal = new[] { request.Source, rules.BaseUrl }
             .Any(url => url?.StartsWith("original:", StringComparison.Ordinal) == true);
-        var written = UrlOptionWriter.Write(transform, rules.CropsBeforeRotation, isOriginal && namesPosition);
+        var written = UrlOptionWriter.Write(transform, isOriginal && namesPosition);
         options.AddRange(written.Options);
         return written.Unsupported.Count == 0
             ? null

@@ -16,7 +16,6 @@ public sealed class ConsoleSession
     public ConsoleSession(IServiceProvider services, ConsoleEnvironment environment, TimeProvider time)
     {
         (_gateway, _time, IsOpen) = (services.GetRequiredService<ApiGateway>(), time, environment.IsOpen);
-        CropsBeforeRotation = environment.CropsBeforeRotation;
         _ended = services.GetRequiredService<EndedSessions>();
         // An edge can lag behind management and reject a new key, so only management's rejection ends the session.
         Edge = _gateway.Connect(_ => _gateway.FindEdge(_visitor));
@@ -28,9 +27,6 @@ public sealed class ConsoleSession
 
     /// <summary>Whether the server runs without API keys.</summary>
     public bool IsOpen { get; }
-
-    /// <inheritdoc cref="ConsoleEnvironment.CropsBeforeRotation"/>
-    public bool CropsBeforeRotation { get; }
 
     public TenantUser? Tenant => IsOpen ? OpenTenant : _visitor.User?.Tenant;
 

@@ -49,7 +49,7 @@ internal sealed record PhotoLinks(string Source, WrittenUrlOptions Written, Sign
 
         WrittenUrlOptions Write(Transform each)
         {
-            var written = UrlOptionWriter.Write(each, session.CropsBeforeRotation, parsed.NamesPosition);
+            var written = UrlOptionWriter.Write(each, parsed.NamesPosition);
             return written with { Options = [.. written.Options, .. extra] };
         }
     }
