@@ -77,6 +77,10 @@ public sealed class TidyTests
         AssertNone(Repository.Code.Concat(Repository.Projects).SelectMany(MarkerRules.Markers));
 
     [Fact]
+    public void CodeAndInternalDocuments_NameNoRelease() =>
+        AssertNone(Repository.Code.Concat(Repository.Documents.Where(IsInternal)).SelectMany(HistoryRules.Releases));
+
+    [Fact]
     public void DecisionRecords_AreNamedAfterTheirTopic() =>
         AssertNone(Repository.Paths.SelectMany(DocumentRules.RecordName));
 
@@ -89,6 +93,8 @@ public sealed class TidyTests
         AssertNone(Repository.Documents.SelectMany(file => DocumentRules.Anchors(file, [.. Repository.Documents])));
 
     private static bool IsProduct(TextFile file) => file.Path.StartsWith("src/", StringComparison.Ordinal);
+
+    private static bool IsInternal(TextFile file) => file.Folder is "docs/internals" or "docs/decisions";
 
     private static void AssertNone(IEnumerable<Finding> findings)
     {

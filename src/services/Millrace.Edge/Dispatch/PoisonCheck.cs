@@ -161,7 +161,7 @@ internal sealed partial class PoisonCheck
         _fleet.Builds is [] && _ledger.LagReason is not null && _lostBuild is { } lost ? [lost] : _fleet.Builds;
 
     // The ID is deterministic, so one worker loss is recorded only once, regardless of how many copies of the image the
-    // worker held or how many edges report the loss. Releases up to 0.3 depend on this and derive the same first ID.
+    // worker held or how many edges report the loss.
     // A worker that has reconnected can be lost again, which needs a new ID.
     private Guid LossId(Guid instance, Fingerprint fingerprint)
     {

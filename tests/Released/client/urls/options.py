@@ -60,7 +60,6 @@ NO_EFFECT = [
     *(f"hs:{name}:{hashlib.new(name, PHOTO).hexdigest()}" for name in ("md5", "sha1", "sha256", "sha512")),
     "blur_detections|bd:1", "video_thumbnail_second|vts:1", "video_thumbnail_keyframes|vtk:1", "crop_objects|c_obj:1",
 ]
-# Release 0.2 also rejected f:svg with 404, which was a missing feature. The option now returns a sanitized SVG.
 REJECTED = [
     "nothing:1", "w:-1", "q:101", "rt:round", "pr:none", "exp:1",
     "style|st:YQ", "color_profile|cp|icc:srgb", "draw_detections|dd:1",
