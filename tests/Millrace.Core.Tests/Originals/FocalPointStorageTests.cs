@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
-using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Imaging.Transforms;
 using Millrace.Originals;
