@@ -15,6 +15,7 @@ using Millrace.Core.Usage;
 using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Erasure;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Internal;
 using Millrace.Edge.Jobs;
@@ -90,7 +91,7 @@ internal sealed class JobServer : IAsyncDisposable
         builder.Services.AddSingleton<IUsageRecorder>(new UsageList());
         builder.Services.AddSingleton<IUsageLedger>(parts.Usage).AddSingleton<IUsageRows>(parts.Usage);
         builder.Services.AddEdge().AddEdgeDispatch().AddEdgeInternal().AddEdgeJobs().AddEdgeWebhooks().AddEdgeUsage();
-        builder.Services.AddEdgeOriginals();
+        builder.Services.AddEdgeOriginals().AddEdgeErasure();
         if (parts.Feed is null) builder.Services.AddEdgeOpen();
         else AddKeys(builder.Services, parts.Feed);
         parts.Services?.Invoke(builder.Services);

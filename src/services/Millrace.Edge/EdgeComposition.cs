@@ -21,6 +21,7 @@ using Millrace.Edge.Api.Usage;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery;
+using Millrace.Edge.Erasure;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Problems;
@@ -141,6 +142,7 @@ public static class EdgeComposition
         JobsComposition.Map(routes, services);
         WebhooksComposition.Map(routes, services);
         OriginalsComposition.Map(routes, services);
+        ErasureComposition.Map(routes, services);
         UsageComposition.Map(routes, services);
         OpenAccountEndpoints.Map(routes, services);
         var anonymous = routes.MapGroup("").AllowAnonymous();

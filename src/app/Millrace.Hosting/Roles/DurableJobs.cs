@@ -1,5 +1,6 @@
 using Millrace.Core.Objects;
 using Millrace.Edge.Api.Webhooks;
+using Millrace.Edge.Erasure;
 using Millrace.Edge.Jobs;
 using Millrace.Edge.Originals;
 using Millrace.Queue.Rabbit.Members;
@@ -14,7 +15,7 @@ internal static class DurableJobs
     public static void AddToEdge(WebApplicationBuilder builder)
     {
         if (!TryAddStore(builder, Member.Edge)) return;
-        builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
+        builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals().AddEdgeErasure();
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
     }

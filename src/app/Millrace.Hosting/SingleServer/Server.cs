@@ -6,6 +6,7 @@ using Millrace.Core.WorkerProtocol;
 using Millrace.Edge;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Dispatch;
+using Millrace.Edge.Erasure;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Health;
 using Millrace.Edge.Http.Telemetry;
@@ -89,7 +90,7 @@ internal static class Server
             provider => new RemovedDataCheck(folder, provider.GetRequiredService<IHostApplicationLifetime>()));
         AddCallers(builder.Services, management);
         builder.Services.AddEdgeDispatch();
-        builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals();
+        builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals().AddEdgeErasure();
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
         if (DataBuckets.List(builder.Configuration).Count > 0) AddBucketWatcher(builder.Services, arguments);

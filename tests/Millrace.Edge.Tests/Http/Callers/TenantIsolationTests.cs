@@ -24,6 +24,7 @@ public sealed class TenantIsolationTests
     private const string Move = "/v1/originals:move";
     private const string DeletePrefix = "/v1/originals:delete-prefix";
     private const string SetFocalPoint = "/v1/originals:set-focal-point";
+    private const string Erase = "/v1/originals:erase";
     private const string Trash = "/v1/originals:trash";
     private const string Restore = "/v1/originals:restore";
     private const string RestorePrefix = "/v1/originals:restore-prefix";
@@ -80,6 +81,8 @@ public sealed class TenantIsolationTests
         new("PUT", AnyOriginal, KeyScopes.OriginalsWrite, _ => "/v1/originals/new.png"),
         new("POST", SignUpload, KeyScopes.OriginalsWrite, _ => SignUpload),
         new("GET", "/v1/account/usage", KeyScopes.Usage, _ => "/v1/account/usage"),
+        new("POST", Erase, KeyScopes.OriginalsDelete, _ => Erase),
+        new("POST", AnyJob + ":erase", KeyScopes.Jobs, server => $"/v1/jobs/{server.Job}:erase", IsOwned: true),
     ];
 
     private static readonly HttpStatusCode[] AuthErrors = [HttpStatusCode.Unauthorized, HttpStatusCode.Forbidden];
@@ -260,6 +263,7 @@ public sealed class TenantIsolationTests
             { Route: Copy or Move } => Json($$"""{"source": "original:///{{KeyServer.Original}}", "path": "copy"}"""),
             { Route: SetFocalPoint } => Json($$"""{"path": "{{KeyServer.Original}}", "focalPoint": null}"""),
             { Route: DeletePrefix } => Json("""{"prefix": "copy"}"""),
+            { Route: Erase } => Json($$"""{"path": "{{KeyServer.Original}}"}"""),
             { Route: Restore } => Json($$"""{"id": "{{await GetTrashedIdAsync(server)}}"}"""),
             { Route: RestorePrefix } => Json("{}"),
             { Route: EmptyTrash } => Json("""{"all": true}"""),
