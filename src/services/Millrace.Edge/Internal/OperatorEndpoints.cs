@@ -60,7 +60,7 @@ internal sealed partial class OperatorEndpoints(
     });
 
     /// <summary>Handles <c>GET /internal/v1/status</c>.</summary>
-    public Task<ApiResponse> StatusAsync(ApiRequest call) => Task.FromResult(ApiResponse.Json(
+    public Task<ApiResponse> StatusAsync(ApiRequest _) => Task.FromResult(ApiResponse.Json(
         new EdgeStatusResponse(
             options.Value.Name, _instance, [.. fleet.List().Select(ToResponse)], [.. queue.Health.Select(ToResponse)],
             open.Count, open.Claimed, gate.Waiting, ledger.LagReason),

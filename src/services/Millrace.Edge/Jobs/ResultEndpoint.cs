@@ -15,7 +15,8 @@ namespace Millrace.Edge.Jobs;
 /// Handles <c>GET</c> and <c>HEAD /v1/jobs/{id}/result[/{name}]</c>. Returns a stored result or a byte range of it. For
 /// a failed transform, returns the same error as an interactive request.
 /// </summary>
-internal sealed class ResultEndpoint(JobViewReader views, IObjectStore store, IResponseBodyWriter body, TimeProvider time)
+internal sealed class ResultEndpoint(
+    JobViewReader views, IObjectStore store, IResponseBodyWriter body, TimeProvider time)
 {
     private static readonly TimeSpan NextPoll = TimeSpan.FromSeconds(1);
 

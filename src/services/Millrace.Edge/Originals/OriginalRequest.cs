@@ -62,7 +62,8 @@ internal static class OriginalRequest
         };
 
     /// <summary>Returns the URL path of an original, relative to the path base.</summary>
-    public static string GetUrl(string path) => $"{Path}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
+    public static string GetUrl(string path) =>
+        $"{Path}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
 
     private static string? DecodePath(string target)
     {

@@ -38,7 +38,8 @@ internal sealed class AuditEndpoints(AuditReader audit, TenantNames tenants)
         if (subject?.Length > SubjectLengthMax)
             return FieldProblem.Invalid("subject", "the value is too long", "tenant/ID, key/ID, plan/NAME or similar");
         var filter = new AuditFilter { Subject = subject };
-        if (call.GetQueryValue("tenant") is not { } named) return await ListAsync(filter, page.Value, call.RequestAborted);
+        if (call.GetQueryValue("tenant") is not { } named)
+            return await ListAsync(filter, page.Value, call.RequestAborted);
         var tenant = await tenants.ResolveAsync(named, call.RequestAborted);
         return tenant.IsSuccess
             ? await ListAsync(filter with { Tenant = tenant.Value }, page.Value, call.RequestAborted)

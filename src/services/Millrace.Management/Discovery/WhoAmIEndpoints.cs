@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 using Millrace.Core.Identity;
 using Millrace.Management.Callers;
 using Millrace.Management.Operators;
-using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Tenants;
 

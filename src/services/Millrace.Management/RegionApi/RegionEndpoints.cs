@@ -108,7 +108,8 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
         var expected = call.ReadIfMatch();
         if (!expected.IsSuccess) return expected.Error;
         var outcome = await regions.UpdateAsync(
-            call.Caller.Actor, call.GetRouteValue("name"), body.ToSettings(), expected.Value.Number, call.RequestAborted);
+            call.Caller.Actor, call.GetRouteValue("name"), body.ToSettings(), expected.Value.Number,
+            call.RequestAborted);
         return !outcome.IsSuccess
             ? ManagementErrors.ToProblem(outcome.Error)
             : await ToResponseAsync(call, outcome.Value, null);

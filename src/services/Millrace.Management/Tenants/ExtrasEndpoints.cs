@@ -145,7 +145,8 @@ internal sealed class ExtrasEndpoints(ExtrasRepository extras, TenantRepository 
     {
         var expected = call.ReadIfMatch();
         if (!expected.IsSuccess) return expected.Error;
-        var outcome = await extras.UpdateAsync(call.Caller.Actor, call.Tenant, edit, expected.Value.Number, call.RequestAborted);
+        var outcome = await extras.UpdateAsync(
+            call.Caller.Actor, call.Tenant, edit, expected.Value.Number, call.RequestAborted);
         return !outcome.IsSuccess
             ? ManagementErrors.ToProblem(outcome.Error)
             : tell(VersionTag.Format(outcome.Value.Revision));

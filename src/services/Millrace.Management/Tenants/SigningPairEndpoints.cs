@@ -48,10 +48,9 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
         var page = Pages.Read(call, Pages.LimitMax);
         if (!page.IsSuccess) return page.Error;
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
-        return !found.IsSuccess ? ManagementErrors.ToProblem(found.Error) : ApiResponse.Json(
-            Pages.Create(
-                page.Value, [.. found.Value.SigningPairs.Select(pair => new PairForm { Id = pair.Id })], pair => pair.Id),
-            TenantJson.Default.PagePairForm);
+        if (!found.IsSuccess) return ManagementErrors.ToProblem(found.Error);
+        PairForm[] pairs = [.. found.Value.SigningPairs.Select(pair => new PairForm { Id = pair.Id })];
+        return ApiResponse.Json(Pages.Create(page.Value, pairs, pair => pair.Id), TenantJson.Default.PagePairForm);
     }
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantRoute at)
