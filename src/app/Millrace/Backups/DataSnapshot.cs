@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Millrace.Hosting.SingleServer;
+using Millrace.Originals;
 using Millrace.Sqlite;
 
 namespace Millrace.Backups;
@@ -13,6 +14,9 @@ internal sealed class DataSnapshot(string data) : IDisposable
     public const string Objects = "objects/objects.db";
     public const string Management = "management/management.db";
     public const string Secret = "operator.secret";
+
+    // The parts of unfinished uploads are omitted, because they disappear too quickly for a backup ever to catch up.
+    private const string IsPart = $"key GLOB '{UploadParts.Prefix}*'";
 
     // The busiest database comes first, so that no lock is held during the longest wait.
     private static readonly string[] DatabaseNames =
@@ -61,7 +65,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
     public List<string> ListContents()
     {
         if (!_databases.TryGetValue(Objects, out var objects)) return [];
-        using var query = new Statement(objects, "SELECT file FROM objects WHERE file IS NOT NULL");
+        using var query = new Statement(objects, $"SELECT file FROM objects WHERE file IS NOT NULL AND NOT {IsPart}");
         return query.Query(row => row.GetString(0)).ConvertAll(BackupDirectory.GetContentName);
     }
 
@@ -69,7 +73,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
     public Dictionary<string, string> CopyTo(string directory)
     {
         var hashes = new Dictionary<string, string>();
-        foreach (var (name, source) in _databases) hashes[name] = Copy(source, Path.Combine(directory, name));
+        foreach (var (name, source) in _databases) hashes[name] = Copy(source, directory, name);
         foreach (var (name, bytes) in _files)
         {
             using var content = new MemoryStream(bytes);
@@ -83,8 +87,10 @@ internal sealed class DataSnapshot(string data) : IDisposable
         foreach (var connection in _databases.Values) connection.Dispose();
     }
 
-    private static string Copy(SqliteConnection source, string path)
+    private static string Copy(SqliteConnection source, string directory, string name)
     {
+        var path = Path.Combine(directory, name);
+
         // SQLite would create a file that other users can read.
         _ = BackupDirectory.Write(path, Stream.Null);
         using (var copy = BackupDatabases.OpenDraft(path))
@@ -94,6 +100,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
             source.BackupDatabase(copy);
             if (copy.QueryInt64("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'") > 0)
                 throw new InvalidDataException($"'{source.DataSource}' is corrupt. Restore the previous backup.");
+            if (name == Objects) copy.Execute($"PRAGMA secure_delete = ON; DELETE FROM objects WHERE {IsPart}");
         }
         return BackupDirectory.ComputeHash(path);
     }
