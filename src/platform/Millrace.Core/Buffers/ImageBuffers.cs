@@ -8,7 +8,7 @@ namespace Millrace.Core.Buffers;
 /// </summary>
 public static class ImageBuffers
 {
-    /// <summary>Sizes up to this one are rounded up to a power of two, and larger sizes by at most a quarter.</summary>
+    /// <summary>Sizes up to this one are rounded up to a power of two.</summary>
     public const int SmallBytesMax = 128 * 1024;
 
     private const int SmallArraysPerProcessor = 32;

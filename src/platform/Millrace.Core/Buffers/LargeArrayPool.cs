@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Runtime.InteropServices;
 
 namespace Millrace.Core.Buffers;
@@ -13,8 +12,6 @@ internal sealed partial class LargeArrayPool(long freeBytesMax)
     /// <summary>A free array is dropped if it has not been reused after this many requests for an array.</summary>
     public const int IdleRentalsMax = 256;
 
-    // There are eight sizes between two powers of two, so that similar images can use the same array.
-    private const int SizeStepBits = 3;
     private const int SlackDivisor = 4;
     private const int DontNeed = 4;
 
@@ -26,7 +23,7 @@ internal sealed partial class LargeArrayPool(long freeBytesMax)
     private long _rentals;
 
     /// <summary>Returns an array that is at most a quarter longer than requested, with undefined content.</summary>
-    public byte[] Rent(int length) => TryTake(length) ?? GC.AllocateUninitializedArray<byte>(RoundUp(length));
+    public byte[] Rent(int length) => TryTake(length) ?? GC.AllocateUninitializedArray<byte>(length);
 
     public void Return(byte[] array)
     {
@@ -41,12 +38,6 @@ internal sealed partial class LargeArrayPool(long freeBytesMax)
             _freeBytes += array.Length;
         }
         while (TryTakeSurplus() is { } surplus) DiscardPages(surplus);
-    }
-
-    private static int RoundUp(int length)
-    {
-        var step = 1L << Math.Max(0, BitOperations.Log2((uint)length) - SizeStepBits);
-        return (int)Math.Min((length + step - 1) / step * step, Array.MaxLength);
     }
 
     // Only whole pages inside the array are discarded. They read as zeros afterward.

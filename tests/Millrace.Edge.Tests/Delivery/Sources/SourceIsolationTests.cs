@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Millrace.Core.Buffers;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Edge.Http.Uploads;
@@ -98,6 +99,8 @@ public sealed class SourceIsolationTests
         var image = FakeImages.Png(bytes: (4 << 20) + 1);
         using var reservation = new ByteReservation(new FairLimiter(1L << 30), "a", new());
         await reservation.WaitAsync(reservation.Limits.BytesMax, Cancel);
+        // The pool could have a slightly larger array from another test.
+        ImageBuffers.Clear();
 
         var read = await ImageStreamReader.ReadAsync(
             new MemoryStream(image), hasLength ? image.Length : null, reservation, Cancel);
