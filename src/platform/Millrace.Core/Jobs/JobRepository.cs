@@ -10,6 +10,9 @@ namespace Millrace.Core.Jobs;
 /// </summary>
 public sealed class JobRepository(IObjectStore store)
 {
+    // Jobs share these signals, so a caller that stops waiting leaves nothing behind.
+    private readonly TaskCompletionSource?[] _outcomeSignals = new TaskCompletionSource?[1024];
+
     /// <summary>Reads a job's record. Returns null if the record does not exist.</summary>
     public Task<JobRecord?> GetRecordAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
         GetRecordAsync(JobKeys.Record(tenant, id), cancellationToken);
@@ -88,11 +91,26 @@ public sealed class JobRepository(IObjectStore store)
     {
         var key = JobKeys.Outcome(outcome.Tenant, outcome.Id);
         var put = await store.PutAsync(key, JobSerializer.Write(outcome), PutMode.Create, cancellationToken);
+        Interlocked.Exchange(ref GetOutcomeSignal(outcome.Id), null)?.SetResult();
         if (put == PutOutcome.Stored) return outcome;
         return await GetOutcomeAsync(outcome.Tenant, outcome.Id, cancellationToken)
             ?? throw new ObjectStoreException(
                 ObjectStoreFault.Broken, $"The object store reported that '{key}' exists but did not return it.");
     }
+
+    /// <summary>
+    /// Returns a task that completes when this process next stores the job's outcome. It can also complete for another
+    /// job, and other processes never complete it, so the caller must still poll.
+    /// </summary>
+    public Task WatchOutcome(Guid id)
+    {
+        var created = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var existing = Interlocked.CompareExchange(ref GetOutcomeSignal(id), created, null);
+        return (existing ?? created).Task;
+    }
+
+    private ref TaskCompletionSource? GetOutcomeSignal(Guid id) =>
+        ref _outcomeSignals[(uint)id.GetHashCode() % _outcomeSignals.Length];
 
     private async Task<T?> ReadAsync<T>(
         ObjectKey key, Func<byte[], Result<T, string>> read, CancellationToken cancellationToken)

@@ -69,24 +69,20 @@ internal sealed class JobViewReader(
         var start = time.GetTimestamp();
         for (var pause = InitialPollDelay; ; pause = Shorter(pause * 2, _options.PollInterval))
         {
+            var finished = objects.WatchOutcome(record.Id);
             var view = await GetAsync(record, cancellationToken);
             var left = limit - time.GetElapsedTime(start);
             if (view.State.IsFinal() || left <= TimeSpan.Zero || draining.Closing.IsCancellationRequested) return view;
-            await PauseAsync(Shorter(left, pause), cancellationToken);
+            await PauseAsync(finished, Shorter(left, pause), cancellationToken);
         }
     }
 
-    private async Task PauseAsync(TimeSpan pause, CancellationToken cancellationToken)
+    // If the listener is closing, the pause ends early, and the caller checks the status one last time.
+    private async Task PauseAsync(Task finished, TimeSpan pause, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(draining.Closing, cancellationToken);
-        try
-        {
-            await Task.Delay(pause, time, either.Token);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            // The listener is closing, so the caller checks the status one last time.
-        }
+        await finished.WaitAsync(pause, time, either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
     }
 
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
