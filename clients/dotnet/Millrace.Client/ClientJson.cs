@@ -25,6 +25,8 @@ namespace Millrace.Client;
 [JsonSerializable(typeof(SetFocalPointDto))]
 [JsonSerializable(typeof(PrefixDto))]
 [JsonSerializable(typeof(DeletionDto))]
+[JsonSerializable(typeof(EraseDto))]
+[JsonSerializable(typeof(ErasureDto))]
 [JsonSerializable(typeof(TrashRequestDto))]
 [JsonSerializable(typeof(TrashPageDto))]
 [JsonSerializable(typeof(RestorationDto))]

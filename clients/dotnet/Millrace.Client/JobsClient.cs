@@ -66,6 +66,10 @@ public sealed class JobsClient
     public Task<Job> CancelAsync(Guid id, CancellationToken cancellationToken = default) =>
         SendAsync(() => CreateRequest(HttpMethod.Delete, id), cancellationToken);
 
+    /// <summary>Permanently removes a job with its images. Waits if a worker has started the job.</summary>
+    public Task EraseAsync(Guid id, CancellationToken cancellationToken = default) => ErasureRequest.RunAsync(
+        _transport, _ => new(HttpMethod.Post, $"v1/jobs/{id}:erase"), onWait: null, cancellationToken);
+
     /// <summary>Downloads a result of a finished job, and verifies its hash.</summary>
     /// <exception cref="MillraceException">The transform failed, or the result has expired.</exception>
     public async Task<byte[]> DownloadAsync(

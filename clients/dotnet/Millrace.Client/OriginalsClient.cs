@@ -172,6 +172,27 @@ public sealed partial class OriginalsClient
         }
     }
 
+    /// <summary>
+    /// Permanently removes an original, with its trash, cached results, jobs, events and unfinished uploads, and
+    /// disables its upload URLs. Returns when the erasure is complete. After a failure, call the method again.
+    /// </summary>
+    public Task<Erasure> EraseAsync(
+        string path, EraseOptions? options = null, CancellationToken cancellationToken = default) =>
+        EraseAsync(path, prefix: null, options, cancellationToken);
+
+    /// <summary>Erases every path in a folder. The prefix must end in a slash, as in <c>sellers/42/</c>.</summary>
+    public Task<Erasure> ErasePrefixAsync(
+        string prefix, EraseOptions? options = null, CancellationToken cancellationToken = default) =>
+        EraseAsync(path: null, prefix, options, cancellationToken);
+
+    private Task<Erasure> EraseAsync(
+        string? path, string? prefix, EraseOptions? options, CancellationToken cancellationToken) =>
+        ErasureRequest.RunAsync(
+            _transport,
+            cursor => ClientJson.CreatePost(
+                $"{OriginalsPath}:erase", new(path, prefix, options?.DryRun, cursor), ClientJson.Default.EraseDto),
+            options?.OnWait, cancellationToken);
+
     private Task<Original> PostAsync(
         string action, string source, string path, CopyOptions? options, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 // This entry point runs everywhere, including browsers. Code that needs a signing secret belongs in server.ts.
 export { type ConvertedImage, MillraceClient } from "./client.js";
+export type { EraseOptions, Erasure } from "./erasure.js";
 export { MillraceError, type Problem } from "./errors.js";
 export { type ImageHost, ImageUrlBuilder, type ImageUrlOptions, versionOf } from "./image-urls.js";
 export type { ImageInfo, InfoParts } from "./info.js";

@@ -1,3 +1,4 @@
+import { runErasure } from "./erasure.js";
 import { describeProblem, MillraceError, type Problem } from "./errors.js";
 import { getRetryAfterMs, readBytes, readJson } from "./responses.js";
 import { createIdempotencyKey, sleep } from "./retries.js";
@@ -102,6 +103,11 @@ export class Jobs {
   /** Cancels a job. Fails with the code `job-begun` if processing has started. */
   cancel(id: string, { signal }: RequestOptions = {}): Promise<Job> {
     return this.#send(getUrl(id), { method: "DELETE", signal });
+  }
+
+  /** Permanently removes a job with its images. Waits if a worker has started the job. */
+  async erase(id: string, { signal }: RequestOptions = {}): Promise<void> {
+    await runErasure(() => this.#transport.send(`${getUrl(id)}:erase`, { method: "POST", signal }, true), { signal });
   }
 
   /** Downloads a result of a finished job, and verifies its hash. Rejects with the transform's error if it failed. */

@@ -1,3 +1,4 @@
+import { type EraseOptions, type Erasure, runErasure } from "./erasure.js";
 import { MillraceError } from "./errors.js";
 import type { Preparation, PrepareOptions } from "./preparation.js";
 import { createProgressFetch, type ProgressOptions } from "./progress.js";
@@ -255,6 +256,26 @@ export class Originals {
       deleted += step.deleted;
       if (!step.more) return deleted;
     }
+  }
+
+  /**
+   * Permanently removes an original, with its trash, cached results, jobs, events and unfinished uploads, and disables
+   * its upload URLs. Resolves when the erasure is complete. After a failure, call the method again.
+   */
+  erase(path: string, options: EraseOptions = {}): Promise<Erasure> {
+    return this.#erase({ path }, options);
+  }
+
+  /** Erases every path in a folder. The prefix must end in a slash, as in `sellers/42/`. */
+  erasePrefix(prefix: string, options: EraseOptions = {}): Promise<Erasure> {
+    return this.#erase({ prefix }, options);
+  }
+
+  #erase(selection: { path: string } | { prefix: string }, options: EraseOptions): Promise<Erasure> {
+    return runErasure((cursor) => {
+      const body = JSON.stringify({ ...selection, dryRun: options.dryRun, cursor });
+      return this.#transport.send("v1/originals:erase", { method: "POST", body, signal: options.signal }, true);
+    }, options);
   }
 
   async #post(action: string, source: string, path: string, { signal, ...flags }: CopyOptions): Promise<Original> {

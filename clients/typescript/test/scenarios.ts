@@ -77,6 +77,9 @@ async function useTrash(): Promise<void> {
   for await (const entry of trash.list({ prefix: "c/d/" })) await trash.delete(entry.id);
   await trash.setKeep(7200);
   report("empty trash", await trash.empty(filter), (await trash.getStatus()).keepSeconds);
+  await client.originals.upload("e/a.jpg", Buffer.concat([photo, Buffer.of(1)]));
+  const counted = await client.originals.erase("e/a.jpg", { dryRun: true });
+  report("erase", counted.originals, (await client.originals.erasePrefix("e/")).originals);
 }
 
 async function requestUrls(source: string): Promise<void> {
@@ -98,6 +101,8 @@ async function runJobs(source: string): Promise<void> {
   report("job", job.state, Math.round((Date.parse(job.expiresAt) - Date.parse(job.acceptedAt)) / 1000));
   report("same key", (await client.jobs.submit(photo, single)).id === id);
   report("cancel", await failure(client.jobs.cancel(id)));
+  await client.jobs.erase(id);
+  report("erased job", await failure(client.jobs.cancel(id)));
 
   const transforms = { small: { width: 60, format: "webp" }, vector: { format: "svg" } };
   const named = await client.jobs.wait((await client.jobs.submit(photo, { transforms })).id);

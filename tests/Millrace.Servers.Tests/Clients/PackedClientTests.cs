@@ -59,12 +59,14 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
         restore: 412 precondition-failed
         restore over: true
         empty trash: 2 7200
+        erase: 1 1
         changed URL: 403
         expired URL: 404
         unexpired URL: 200
         job: succeeded 7200
         same key: true
         cancel: 409 job-begun
+        erased job: 404 job-not-found
         named job: partial 422 transform-impossible
         webhook: job.succeeded true
         changed webhook: false

@@ -103,6 +103,9 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         await foreach (var entry in trash.ListAsync(new() { Prefix = "c/d/" })) await trash.DeleteAsync(entry.Id);
         await trash.SetKeepAsync(TimeSpan.FromHours(2));
         Report("empty trash", await trash.EmptyAsync(filter), (int)(await trash.GetStatusAsync()).Keep.TotalSeconds);
+        await client.Originals.UploadAsync("e/a.jpg", new MemoryStream([.. _photo, 1]));
+        var counted = await client.Originals.EraseAsync("e/a.jpg", new() { DryRun = true });
+        Report("erase", counted.Originals, (await client.Originals.ErasePrefixAsync("e/")).Originals);
     }
 
     private async Task RequestUrlsAsync(string source)
@@ -133,6 +136,8 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         Report("job", job.State, Math.Round((job.ExpiresAt - job.AcceptedAt).TotalSeconds));
         Report("same key", (await client.Jobs.SubmitAsync(Photo, single)).Id == job.Id);
         Report("cancel", await GetFailureAsync(client.Jobs.CancelAsync(job.Id)));
+        await client.Jobs.EraseAsync(job.Id);
+        Report("erased job", await GetFailureAsync(client.Jobs.CancelAsync(job.Id)));
 
         var several = new JobRequest(new Dictionary<string, ImageTransform>
         {

@@ -52,6 +52,7 @@ internal static class OriginalsCommand
             UploadAsync),
         Complete(new("download", "Writes a stored original to a file.") { StoredPath, Output }, DownloadAsync),
         DeleteCommand.Create(),
+        EraseCommand.Create(),
         CopyCommands.CreateCopy(),
         CopyCommands.CreateRename(),
         FocusCommand.Create(),
