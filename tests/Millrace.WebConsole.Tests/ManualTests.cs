@@ -17,6 +17,9 @@ public sealed class ManualTests(ConsoleFixture console)
         ("Edge__Dispatch__HedgeMin", "advanced-settings"), ("source-refused", "errors.html"),
         ("HedgeMultiple", "advanced-settings"), ("lost api key", "faq.*lost"), ("max upload size", "faq.*upload-size"),
         ("convert to webp automatically", "faq.*webp"), ("waterm", "watermarks"), ("wattermark", "watermarks"),
+        ("upload progress", "guides/uploads"), ("pregenerate sizes", "guides/(uploads|originals)"),
+        ("Open Graph image", "#open-graph"), ("GDPR", "#erase"), ("Cloudflare R2", "#cloudflare-r2"),
+        ("forgot password", "faq.*password"), ("moving from Cloudinary", "#move-from-cloudinary"),
     ];
 
     [Fact]
