@@ -61,9 +61,10 @@ internal sealed class CompareSources(BenchPaths paths) : IDisposable
 
     public Photo Icon => field ??= Save(Graphics.Icon);
 
-    public Photo Heic => field ??= Convert(Mosaic, "mosaic.heic", "--quality", "50");
+    /// <summary>The mosaic in 48 tiles, as a phone stores it.</summary>
+    public Photo Heic => field ??= Save("mosaic.heic", EncodeHeic(Mosaic));
 
-    public Photo DecodedHeic => field ??= Convert(Heic, "mosaic.png", "--effort", "0", "--palette", "false");
+    public Photo DecodedHeic => field ??= Decode(Heic, "mosaic.png");
 
     /// <summary>Makes everything outside a circle transparent.</summary>
     public static Image AddAlpha(Image image)
@@ -133,17 +134,37 @@ internal sealed class CompareSources(BenchPaths paths) : IDisposable
     private List<Photo> Recode(IEnumerable<Photo> photos, string suffix, int widthMax, string format) =>
         Recode(photos, suffix, widthMax, image => image.WriteToBuffer(format));
 
-    // The bundled libvips cannot read or write HEIC.
-    private Photo Convert(Photo source, string name, params string[] options)
+    private byte[] EncodeHeic(Photo photo)
+    {
+        const int side = HeicGrid.TileSide;
+        using var image = Image.NewFromBuffer(photo.Bytes);
+        var (columns, rows) = (HeicGrid.CountTiles(image.Width), HeicGrid.CountTiles(image.Height));
+        using var padded = image.Embed(0, 0, columns * side, rows * side, extend: Enums.Extend.Copy);
+        var tiles = _folder.CreateSubdirectory("tiles").FullName;
+        for (var index = 0; index < columns * rows; index++)
+        {
+            using var tile = padded.Crop(index % columns * side, index / columns * side, side, side);
+            tile.Pngsave(Path.Combine(tiles, FormattableString.Invariant($"{index:000}.png")), compression: 1);
+        }
+        Convert(tiles, tiles, "--format", "heic", "--quality", "50");
+        var files = Directory.GetFiles(tiles, "*.heic").Order(StringComparer.Ordinal).Select(File.ReadAllBytes);
+        return HeicGrid.Write(files, image.Width, image.Height);
+    }
+
+    private Photo Decode(Photo source, string name)
     {
         var target = Path.Combine(Folder, name);
-        var start = new ProcessStartInfo(
-            paths.Service, ["convert", Path.Combine(Folder, source.Name), target, .. options])
-        {
-            RedirectStandardOutput = true,
-        };
-        using var process = Process.Start(start)!;
-        process.WaitForExit();
+        Convert(Path.Combine(Folder, source.Name), target, "--effort", "0", "--palette", "false");
         return new(name, File.ReadAllBytes(target));
+    }
+
+    // The bundled libvips cannot read or write HEIC.
+    private void Convert(params string[] arguments)
+    {
+        var start = new ProcessStartInfo(paths.Service, ["convert", .. arguments]) { RedirectStandardError = true };
+        using var process = Process.Start(start)!;
+        var errors = process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        if (process.ExitCode != 0) throw new ComparisonException($"A source could not be created. {errors}");
     }
 }

@@ -36,6 +36,11 @@ internal sealed class ImgproxyWorkloads(CompareSources sources, SourceOrigin ori
         {
             Origin = origin.Endpoint,
         },
+        new("12 MP HEIC to JPEG", [sources.Heic], 1280, "jpeg")
+        {
+            Originals = [sources.DecodedHeic],
+            Origin = origin.Endpoint,
+        },
         Edit("Transparent PNG to padded PNG", Recode("cutout.png", SaveCutout), 400, "png", "/h:400/ex:1/pd:8"),
         Avatar,
         new("Origin with a delay of 50 ms", Jpegs, 640, "jpeg")
