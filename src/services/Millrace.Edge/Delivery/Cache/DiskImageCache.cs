@@ -52,6 +52,8 @@ internal sealed partial class DiskImageCache : IDisposable
 
     public IEnumerable<ulong> Tenants => _directory.Index.GetTenants();
 
+    public bool Contains(UInt128 key) => _directory.Index.Find(key) is not null;
+
     public bool ContainsSource(ulong source) => _directory.Index.ContainsSource(source);
 
     /// <summary>Protects an entry that was served from memory from eviction.</summary>

@@ -69,6 +69,16 @@ internal sealed class ImageCache : IDisposable
         _shared?.Store(lease, entry);
     }
 
+    /// <summary>Stores an entry, and returns whether it is in the shared tier or, without one, on the disk.</summary>
+    /// <exception cref="IOException">The object store failed.</exception>
+    public async Task<bool> StoreAsync(CacheLease lease, CacheEntry entry, CancellationToken cancellationToken)
+    {
+        if (_shared is { IsOn: true }) return await _shared.StoreAsync(lease, entry, cancellationToken);
+        _memory.Store(lease, entry);
+        _disk.Store(lease, entry);
+        return await _disk.FlushAsync() && _disk.Contains(lease.Key);
+    }
+
     /// <inheritdoc cref="DiskImageCache.FlushAsync"/>
     public Task<bool> FlushAsync() => _disk.FlushAsync();
 

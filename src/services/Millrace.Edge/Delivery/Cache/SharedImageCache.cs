@@ -96,6 +96,15 @@ internal sealed partial class SharedImageCache : BackgroundService
         if (!_writes.Writer.TryWrite(write)) Release(write);
     }
 
+    /// <summary>Writes an entry now. Returns false if it is too large or has been purged.</summary>
+    /// <exception cref="IOException">The object store failed.</exception>
+    public async Task<bool> StoreAsync(CacheLease lease, CacheEntry entry, CancellationToken cancellationToken)
+    {
+        if (_store is null || entry.Image.Bytes.Length > BytesMax || lease.IsRevoked) return false;
+        await StoreAsync(_store, new PendingWrite(lease, entry), cancellationToken);
+        return !lease.IsRevoked;
+    }
+
     /// <summary>
     /// Treats the matching entries as misses for a short time, because edges that have not received the purge yet can
     /// still write outdated entries.

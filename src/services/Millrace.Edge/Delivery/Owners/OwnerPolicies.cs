@@ -55,6 +55,18 @@ internal sealed class OwnerPolicies(
         return ImageUrlProblems.ForUnknownDialect(model);
     }
 
+    /// <summary>Returns the policy of each of a caller's mounts, beginning with the server's own.</summary>
+    public IEnumerable<OwnerPolicy> List(Caller caller)
+    {
+        var isSite = caller.Tenant == site.Id;
+        var ownsServer = identities is null || caller.Tenant == (site.Id ?? options.Value.Tenant);
+        var ofServer = ownsServer ? _mounts.ForServer(caller.Extras, isSite) : [];
+        var ofTenant = identities is null ? [] : _mounts.ForTenant(caller.Extras, isSite);
+        var effective = PlanErrors.GetEffectiveLimits(limits, caller.Limits);
+        return ofServer.Concat(ofTenant)
+            .Select(mount => new OwnerPolicy(caller, mount.Policy, mount.Sources, effective, mount.Fallback));
+    }
+
     private Result<Ownership, Problem> FindOwner(string host, string target)
     {
         if (withoutApi is not null) return CreateUnlimited(options.Value.Tenant, UrlModel.Only, target);

@@ -20,6 +20,9 @@ internal static class CacheKey
     {
         var isBoundApplied = request.Url.Bound is not null && SizeBound.NeedsKernel(request.Url.Transform);
 
+        // The version of an original is in the key, so its results are shared by all mounts and cache busters.
+        var version = request.Original?.Stored.Version;
+
         // These properties affect only the response headers, revalidation and error handling.
         var url = request.Url with
         {
@@ -30,6 +33,7 @@ internal static class CacheKey
             FallbackSource = null,
             ErrorRedirect = null,
             DependsOnSettings = false,
+            CacheBuster = version is null ? request.Url.CacheBuster : null,
             Bound = isBoundApplied ? request.Url.Bound : null,
         };
         var info = request.Info is null ? null : request.Info with { Path = default, ExpiresAt = null };
@@ -38,8 +42,8 @@ internal static class CacheKey
         writer.Reset();
         var (tenant, sources) = (request.Owner.Caller.Tenant, request.Owner.Sources);
         var input = new CacheKeyInput(
-            tenant, sources.IsServer, request.Accept, url, info, sources.Restriction?.Text,
-            request.Original?.Stored.Version, request.IsTrusted);
+            tenant, sources.IsServer, request.Accept, url, info, sources.Restriction?.Text, version, request.IsTrusted);
+        if (version is not null) input = input with { IsServer = false, AllowedSources = null, IsTrusted = false };
         JsonSerializer.Serialize(writer, input, CacheKeyJsonContext.Default.CacheKeyInput);
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
         hash.AppendData(buffer.WrittenSpan);

@@ -60,6 +60,16 @@ internal sealed class ImageRequestParser(
         return parsed;
     }
 
+    /// <summary>Returns every <see cref="ImageRequest.Accept"/> that a request for a URL can have.</summary>
+    public IEnumerable<string> ListAccepts(ImageUrl url)
+    {
+        if (url.Negotiable.Count == 0) return [""];
+        List<ImageFormat[]> subsets = [[]];
+        foreach (var format in GetRelevantFormats(url.Negotiable))
+            subsets.AddRange(subsets.ConvertAll<ImageFormat[]>(subset => [.. subset, format]));
+        return subsets.Select(FormatAccept);
+    }
+
     private Result<ImageRequest, Problem> Parse(HttpRequest http, string target, OwnerPolicy owner)
     {
         var rules = options.Value.ClientHints ? ClientHints.From(http.Headers).Apply(owner.Rules) : owner.Rules;
@@ -114,12 +124,17 @@ internal sealed class ImageRequestParser(
             (owner.Mount.Dialect.Parse(target, owner.Policy.Signing, rules) as ParsedImageUrl)?.Url.Transform;
     }
 
-    // Accept headers that select the same format share a cache entry. WebP is included even if it is not negotiable,
-    // because a WebP source keeps its format only for clients that accept it.
-    private string NormalizeAccept(string accept, IReadOnlyList<ImageFormat> formats) => string.Join(
-        ", ",
-        formats.Union([ImageFormat.Webp]).Where(AcceptHeader.Parse(accept).Lists).Where(CanWrite)
-            .Select(ImageFormats.MediaType));
+    // Accept headers that select the same format share a cache entry.
+    private string NormalizeAccept(string accept, IReadOnlyList<ImageFormat> formats) =>
+        FormatAccept(GetRelevantFormats(formats).Where(AcceptHeader.Parse(accept).Lists));
+
+    // WebP is included even if it is not negotiable, because a WebP source keeps its format only for clients that
+    // accept it.
+    private IEnumerable<ImageFormat> GetRelevantFormats(IReadOnlyList<ImageFormat> negotiable) =>
+        negotiable.Union([ImageFormat.Webp]).Where(CanWrite);
+
+    private static string FormatAccept(IEnumerable<ImageFormat> formats) =>
+        string.Join(", ", formats.Select(ImageFormats.MediaType));
 
     // The JPEG XL encoder is optional. Without it, the client gets the next format that it accepts.
     private bool CanWrite(ImageFormat format) => workers is null || KernelBuild.CanWrite(workers.Builds, format);
