@@ -108,6 +108,7 @@ internal sealed class DemoLoad
             Conversions = new Conversions(client, history, cancellationToken),
             ImageUrls = new ImageUrlRequests(client, history, cancellationToken),
             Jobs = new DurableJobs(client, history, null, time, polling.Token) { Resubmits = true },
+            Uploads = new OriginalUploads(client, history, DrillRegion.Receiver, time),
             JobCount = 0,
             Callers = callers,
             Random = new Random(1),

@@ -14,6 +14,9 @@ internal static class HeavyLoadDrills
 {
     private const string Query = "width=300&format=jpeg";
     private const int Concurrency = 16;
+
+    // This number has no common factor with that of the tenants, so every tenant uploads.
+    private const int JobsPerUpload = 9;
     private const double KilledSlowestSeconds = 3;
 
     // Detecting a paused node and electing a new leader takes up to 11 s. The workers then clear the backlog.
@@ -46,8 +49,9 @@ internal static class HeavyLoadDrills
             },
             Checks = static (_, facts) => [CheckStrictOrder(facts)],
         },
-        new("job-faults", "When the queue leader, a worker and a storage node are killed during a burst of durable "
-            + "jobs, every job succeeds once, with the bytes of an interactive conversion, and sends its webhook.",
+        new("job-faults", "When the queue leader, a worker, a storage node and an edge are killed during a burst of "
+            + "durable jobs and uploads, every job succeeds once, with the bytes of an interactive conversion, and "
+            + "sends its webhook. Every upload sends its event, and its size is prepared once.",
             SubmitAsync)
         {
             WantsStoreNodes = true,
@@ -55,7 +59,8 @@ internal static class HeavyLoadDrills
             WarmUpAsync = DrillRegion.WarmUpFullyAsync,
             Load = new() { ConversionsPerSecond = 1, JobsPerSecond = 0, Tenants = 8 },
             Limits = DrillLimits.DurabilityOnly,
-            Checks = static (_, facts) => [JobRequestChecker.Check(facts), WebhookChecker.Check(facts)],
+            Checks = static (_, facts) =>
+                [JobRequestChecker.Check(facts), WebhookChecker.Check(facts), UploadEventChecker.Check(facts)],
         },
     ];
 
@@ -125,16 +130,25 @@ internal static class HeavyLoadDrills
     private static async Task SubmitAsync(DrillContext context, CancellationToken cancellationToken)
     {
         var (region, load, tenth) = (context.Region, new ClosedLoop(Concurrency, context.Time), context.JobCount / 10);
-        await RunCorpusAsync(context, load, context.JobCount, context.Jobs.SubmitAsync,
+        await RunCorpusAsync(context, load, context.JobCount, SendAsync,
             async () =>
             {
                 var leader = await QueueDrills.KillLeaderAsync(context, "bulk");
                 await InjectAsync(context, load, leader, tenth..(3 * tenth));
                 await InjectAsync(context, load, new KillFault(region.Role("worker-1")), (4 * tenth)..(5 * tenth));
                 await InjectAsync(context, load, new KillFault(region.StoreNode(1)), (6 * tenth)..(8 * tenth));
+                var edge = new KillFault(region.Role("edge-1"));
+                await InjectAsync(context, load, edge, (9 * tenth)..(19 * tenth / 2));
             },
             cancellationToken);
         await context.Jobs.FinishAllAsync(Concurrency, TimeSpan.FromMinutes(20));
+        await context.Uploads.WaitForEventsAsync(TimeSpan.FromMinutes(5), cancellationToken);
+
+        async Task SendAsync(int number, Caller caller, TestImage image)
+        {
+            await context.Jobs.SubmitAsync(number, caller, image);
+            if (number % JobsPerUpload == 0) await context.Uploads.UploadAsync(number, caller, image);
+        }
     }
 
     // Sends the requests from all callers in rotation while the faults are injected.

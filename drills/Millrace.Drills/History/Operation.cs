@@ -51,6 +51,18 @@ internal static class Operation
     /// </summary>
     public const string Webhook = "hear";
 
+    /// <summary>The upload of an original that requests an event and a prepared size. The key is the path.</summary>
+    public const string Store = "store";
+
+    /// <summary>
+    /// An upload's event was received. The key is the path, and the job ID is the message ID. The error is that of the
+    /// prepared size.
+    /// </summary>
+    public const string Stored = "stored";
+
+    /// <summary>A job that prepares a size, as listed after the drill. The key is the path of its source.</summary>
+    public const string Prepare = "prepare";
+
     /// <summary>
     /// A fault. Invoke marks the injection, Ok means that there is evidence of its effect, and Info means that there is
     /// none.

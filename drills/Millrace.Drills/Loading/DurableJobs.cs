@@ -191,9 +191,11 @@ internal sealed class DurableJobs(
             using var page = JsonDocument.Parse(reply.Body);
             foreach (var job in page.RootElement.GetProperty("jobs").EnumerateArray())
             {
-                history.Append(Entry(Operation.Outcome, caller) with
+                var original = OriginalUploads.FindPreparedPath(job);
+                history.Append(Entry(original is null ? Operation.Outcome : Operation.Prepare, caller) with
                 {
                     Type = EntryType.Ok,
+                    Key = original ?? "",
                     JobId = job.GetProperty("id").GetString()!,
                     Status = job.GetProperty("state").GetString()!,
                 });

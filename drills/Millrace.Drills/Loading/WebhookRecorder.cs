@@ -34,6 +34,11 @@ internal sealed class WebhookRecorder : IDisposable
 
     private void OnMessage(ReceivedWebhook message)
     {
+        if (message.Upload.Length > 0)
+        {
+            _history.Append(OriginalUploads.ToEntry(message));
+            return;
+        }
         var isVerified = message.Job.Length > 0;
         _history.Append(new HistoryEntry
         {

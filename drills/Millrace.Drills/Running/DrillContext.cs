@@ -22,6 +22,8 @@ internal sealed class DrillContext
 
     public required DurableJobs Jobs { get; init; }
 
+    public required OriginalUploads Uploads { get; init; }
+
     public required ImageUrlRequests ImageUrls { get; init; }
 
     /// <summary>The tenants that generate the background load.</summary>

@@ -107,6 +107,7 @@ internal sealed class DrillRun(DrillRegion region, Drill drill, int seed, TimeSp
             Conversions = new Conversions(client, history, cancellationToken),
             ImageUrls = new ImageUrlRequests(client, history, cancellationToken),
             Jobs = jobs,
+            Uploads = new OriginalUploads(client, history, DrillRegion.Receiver, time),
             JobCount = JobCount,
             Callers = callers,
             Random = new Random(seed),

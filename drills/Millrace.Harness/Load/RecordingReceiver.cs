@@ -13,7 +13,8 @@ namespace Millrace.Harness.Load;
 /// <summary>A received webhook.</summary>
 /// <param name="Job">The job ID, or empty if verification failed.</param>
 /// <param name="Message">The message ID, or empty if verification failed.</param>
-internal sealed record ReceivedWebhook(string Receiver, string Job, string Message);
+/// <param name="Upload">The JSON data of an upload's event, or empty for any other message.</param>
+internal sealed record ReceivedWebhook(string Receiver, string Job, string Message, string Upload = "");
 
 /// <summary>How a receiver handles webhooks.</summary>
 internal enum ReceiverMode
@@ -163,14 +164,15 @@ internal sealed class RecordingReceiver : StubServer
         await _verifier.StandardInput.FlushAsync();
     }
 
-    // The verifier prints one line per message, in order: the job and message IDs, or nothing if verification failed.
+    // The verifier prints one line per message, in order. The line is empty if verification failed.
     private async Task ReadAsync()
     {
         while (await _verifier.StandardOutput.ReadLineAsync() is { } line)
         {
             _receivers.TryDequeue(out var receiver);
-            MessageHeard?.Invoke(
-                line.Split('\t') is [var job, var message] ? new(receiver!, job, message) : new(receiver!, "", ""));
+            MessageHeard?.Invoke(line.Split('\t') is [var job, var message, var upload]
+                ? new(receiver!, job, message, upload)
+                : new(receiver!, "", ""));
         }
     }
 }

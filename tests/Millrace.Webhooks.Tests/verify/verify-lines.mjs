@@ -1,6 +1,6 @@
 // Verifies webhook signatures with the Standard Webhooks library. Each input line is a JSON object with the fields
-// secret, headers and body (Base64). For each input line, prints the job ID and the message ID separated by a tab, or
-// an empty line if verification fails.
+// secret, headers and body (Base64). For each input line, prints the job ID, the message ID and the data of an upload's
+// event separated by tabs, or an empty line if verification fails.
 import { Webhook } from "standardwebhooks";
 import { createInterface } from "node:readline";
 
@@ -9,7 +9,8 @@ for await (const line of createInterface({ input: process.stdin })) {
   let result = "";
   try {
     const message = new Webhook(secret).verify(Buffer.from(body, "base64").toString("utf8"), headers);
-    result = `${message.data.id}\t${headers["webhook-id"]}`;
+    const upload = message.type === "original.stored" ? JSON.stringify(message.data) : "";
+    result = `${message.data.id}\t${headers["webhook-id"]}\t${upload}`;
   } catch (error) {
     console.error(String(error));
   }
