@@ -23,7 +23,7 @@ internal sealed class DurableJobs(
     private const int PollConcurrency = 6;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
-    // The Retry-After of a 409. The attempts must outlast the 60 s for which release 0.4 reserves an unfinished key.
+    // The Retry-After of a 409.
     private static readonly TimeSpan PendingPause = TimeSpan.FromSeconds(2);
 
     // Each poll reads the store three times, so frequent polling would dominate the store's load.
