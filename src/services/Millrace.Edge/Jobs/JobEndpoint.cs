@@ -60,7 +60,9 @@ internal sealed partial class JobEndpoint(
     {
         var page = Pages.Read(call);
         if (!page.IsSuccess) return page.Error;
-        return JobResponse.From(call, await list.ReadAsync(call.Tenant, page.Value, call.RequestAborted));
+        var period = TimeRange.Read(call);
+        if (!period.IsSuccess) return period.Error;
+        return JobResponse.From(call, await list.ReadAsync(call.Tenant, page.Value, period.Value, call.RequestAborted));
     }
 
     /// <summary>Cancels a job that no worker has started.</summary>

@@ -1,5 +1,6 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
+using Millrace.Edge.Api.Requests;
 
 namespace Millrace.Edge.Jobs;
 
@@ -14,28 +15,33 @@ internal sealed class JobList(IObjectStore store, JobViewReader views)
     /// </summary>
     private const int ScanMax = 64;
 
+    // A job's ID is created shortly before the job is accepted.
+    private static readonly TimeSpan AcceptanceDelayMax = TimeSpan.FromMinutes(1);
+
     /// <summary>Reads a page of jobs.</summary>
     /// <exception cref="IOException">An object store operation failed.</exception>
-    public async Task<JobPage> ReadAsync(string tenant, PageRequest page, CancellationToken cancellationToken)
+    public async Task<JobPage> ReadAsync(
+        string tenant, PageRequest page, TimeRange period, CancellationToken cancellationToken)
     {
-        var (ids, next) = await ScanAsync(tenant, page.After, page.Limit, cancellationToken);
+        var (ids, next) = await ScanAsync(tenant, page.After, page.Limit, period, cancellationToken);
         var found = new JobView?[ids.Count];
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = ReadsMax, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, ids.Count, parallel, async (number, cancelled) =>
             found[number] = await views.FindAsync(tenant, ids[number], cancelled));
-        return new JobPage([.. found.OfType<JobView>()], next);
+        return new JobPage([.. found.OfType<JobView>().Where(job => period.Contains(job.Record.AcceptedAt))], next);
     }
 
     private async Task<(List<Guid> Ids, string? Next)> ScanAsync(
-        string tenant, string? cursor, int limit, CancellationToken cancellationToken)
+        string tenant, string? cursor, int limit, TimeRange period, CancellationToken cancellationToken)
     {
         var ids = new List<Guid>();
         var folder = JobKeys.GetJobsPrefix(tenant);
-        ObjectKey? after = cursor is null ? null : JobKeys.GetKeyAfter(folder, cursor);
+        var after = cursor is null ? period.GetStart(folder) : JobKeys.GetKeyAfter(folder, cursor);
         var walked = 0;
         await foreach (var head in store.ListAsync(folder, after, cancellationToken))
         {
             if (JobObject.Parse(head.Key) is not { } known) continue;
+            if (period.IsAfter(known.Id, AcceptanceDelayMax)) break;
             if (known.Part == JobPart.Record)
             {
                 if (ids.Count == limit) return (ids, JobKeys.EncodeId(ids[^1]));

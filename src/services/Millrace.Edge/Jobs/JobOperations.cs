@@ -62,7 +62,7 @@ internal static class JobOperations
     public static Operation ListJobs => new(
         "listJobs", "List jobs, newest first", new Response(200, "A page of jobs.", typeof(JobListing)))
     {
-        Parameters = JobEndpoint.Pages.Describe("jobs"),
+        Parameters = [.. TimeRange.Describe("acceptance"), .. JobEndpoint.Pages.Describe("jobs")],
         Problems = ProblemKinds.WithStatus(400, 503),
     };
 

@@ -18,6 +18,8 @@ internal sealed class OriginalListEndpoint(OriginalLibraries libraries)
         var (query, caller) = (call.Http.Query, call.Caller);
         var paging = Pages.Read(call);
         if (!paging.IsSuccess) return paging.Error;
+        var period = TimeRange.Read(call);
+        if (!period.IsSuccess) return period.Error;
         var after = paging.Value.After is { } cursor ? FromCursor(cursor) : null;
         if (query["delimiter"].ToString() is not (("" or "/") and var delimiter))
             return OriginalRequest.BadParameter("delimiter", "a slash");
@@ -25,6 +27,8 @@ internal sealed class OriginalListEndpoint(OriginalLibraries libraries)
         {
             GroupsFolders = delimiter.Length > 0,
             Search = query["search"].ToString(),
+            Since = period.Value.Since,
+            Until = period.Value.Until,
         };
         var library = libraries.Select(caller);
         var fallback = new PathFallback(library, caller.Tenant, call.RequestAborted);

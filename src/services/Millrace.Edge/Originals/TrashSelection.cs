@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using System.Text.Json.Serialization;
 using Millrace.Edge.Api.Requests;
 using Millrace.Originals;
@@ -13,11 +12,6 @@ internal record TrashSelection : ActionRequest
     public const string PrefixText = "The text with which the paths must start.";
     public const string SinceText = "The earliest time of deletion or replacement, such as 2026-03-01T14:00:00Z.";
     public const string UntilText = "The latest time of deletion or replacement.";
-
-    private const string TimeRule = "a time with an offset, such as 2026-03-01T14:00:00Z";
-
-    private static readonly string[] TimeFormats =
-        ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
     [Description(PrefixText)] public string Prefix { get; init; } = "";
 
@@ -39,21 +33,19 @@ internal record TrashSelection : ActionRequest
         return selection.Check() is { } problem ? problem : selection.ToQuery();
     }
 
-    public TrashQuery ToQuery() => new(Prefix, ParseTime(Since), ParseTime(Until), Cursor);
+    public TrashQuery ToQuery()
+    {
+        var period = TimeRange.Parse(Since, Until).Value!;
+        return new(Prefix, period.Since, period.Until, Cursor);
+    }
 
     protected override Problem? Check()
     {
-        if (Since is not null && ParseTime(Since) is null) return OriginalRequest.BadParameter("since", TimeRule);
-        if (Until is not null && ParseTime(Until) is null) return OriginalRequest.BadParameter("until", TimeRule);
+        if (TimeRange.Parse(Since, Until).Error is { } problem) return problem;
         return Cursor is null || TrashedOriginal.IsId(Cursor)
             ? null
             : OriginalRequest.BadParameter("cursor", "the value of 'next' from a previous response");
     }
-
-    // An offset whose plus sign was not encoded in a query arrives with a space.
-    private static DateTimeOffset? ParseTime(string? text) => DateTimeOffset.TryParseExact(
-        text?.Replace(' ', '+'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
-        out var time) ? time : null;
 }
 
 internal sealed record RestoreOriginalsRequest : TrashSelection

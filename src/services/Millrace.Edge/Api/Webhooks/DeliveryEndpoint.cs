@@ -11,7 +11,7 @@ namespace Millrace.Edge.Api.Webhooks;
 
 /// <summary>
 /// Handles <c>GET /v1/webhooks/deliveries</c>, <c>GET /v1/webhooks/deliveries/{id}</c> and <c>POST
-/// /v1/webhooks/deliveries/{id}:replay</c>. A delivery has the same ID as its job. Deliveries of other tenants are
+/// /v1/webhooks/deliveries/{id}:replay</c>. A delivery has the ID of its job or event. Deliveries of other tenants are
 /// reported as not found.
 /// </summary>
 internal sealed partial class DeliveryEndpoint(
@@ -30,7 +30,9 @@ internal sealed partial class DeliveryEndpoint(
     {
         var page = Pages.Read(call);
         if (!page.IsSuccess) return page.Error;
-        return ApiResponse.Json(await ReadAsync(call.Tenant, page.Value, call.RequestAborted));
+        var period = TimeRange.Read(call);
+        if (!period.IsSuccess) return period.Error;
+        return ApiResponse.Json(await ReadAsync(call.Tenant, page.Value, period.Value, call.RequestAborted));
     }
 
     /// <summary>Returns a delivery and its attempts.</summary>
@@ -55,14 +57,17 @@ internal sealed partial class DeliveryEndpoint(
         return ApiResponse.Json(DeliveryDto.From(delivery), StatusCodes.Status202Accepted);
     }
 
-    private async Task<DeliveryPage> ReadAsync(string tenant, PageRequest page, CancellationToken cancellationToken)
+    private async Task<DeliveryPage> ReadAsync(
+        string tenant, PageRequest page, TimeRange period, CancellationToken cancellationToken)
     {
         List<DeliveryDto> deliveries = [];
-        ObjectKey? after = JobKeys.ParseId(page.After ?? "") is { } id ? WebhookKeys.GetDeliveryKey(tenant, id) : null;
+        var folder = WebhookKeys.GetDeliveriesPrefix(tenant);
+        var after = page.After is { } cursor ? ObjectKey.Parse(folder + cursor) : period.GetStart(folder);
         var (seen, last) = (0, Guid.Empty);
-        await foreach (var head in store.ListAsync(WebhookKeys.GetDeliveriesPrefix(tenant), after, cancellationToken))
+        await foreach (var head in store.ListAsync(folder, after, cancellationToken))
         {
             if (WebhookKeys.ParseJobId(head.Key) is not { } job) continue;
+            if (period.IsAfter(job)) break;
             if (seen == page.Limit) return new(deliveries, JobKeys.EncodeId(last));
             if (await objects.GetDeliveryAsync(tenant, job, cancellationToken) is { } delivery)
                 deliveries.Add(DeliveryDto.From(delivery));

@@ -44,7 +44,11 @@ public static class WebhooksComposition
             "listDeliveries", "List webhook deliveries, newest jobs first",
             new Response(200, Status, typeof(DeliveryPage)))
         {
-            Parameters = DeliveryEndpoint.Pages.Describe("deliveries"),
+            Parameters =
+            [
+                .. TimeRange.Describe("the job's submission, the upload or its signing"),
+                .. DeliveryEndpoint.Pages.Describe("deliveries"),
+            ],
             Problems = ProblemKinds.WithStatus(400, 503),
         }, deliveries.ListAsync);
         api.Map("GET HEAD", one, ForOne("getDelivery", "Get a delivery and its attempts", 200), deliveries.GetAsync);
@@ -61,7 +65,7 @@ public static class WebhooksComposition
     private static Operation ForOne(string name, string summary, int status) =>
         new(name, summary, new Response(status, Status, typeof(DeliveryDto)))
         {
-            Parameters = [InPath("id", "The job ID.")],
+            Parameters = [InPath("id", "The ID of the job or the event.")],
             Problems = ProblemKinds.WithStatus(404, 503),
         };
 }
