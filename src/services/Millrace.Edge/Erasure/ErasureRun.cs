@@ -1,6 +1,7 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Jobs;
+using Millrace.Edge.UploadEvents;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Erasure;
@@ -8,7 +9,7 @@ namespace Millrace.Edge.Erasure;
 /// <summary>The services that every <see cref="ErasureRun"/> uses.</summary>
 /// <param name="Store">The region's own store, which has the jobs.</param>
 internal sealed record Erasers(
-    IObjectStore Store, OriginalLibraries Libraries, CacheEraser Caches, JobEraser Jobs);
+    IObjectStore Store, OriginalLibraries Libraries, CacheEraser Caches, JobEraser Jobs, UploadEventEraser Events);
 
 /// <summary>
 /// The work of one request that erases originals. Each step can be repeated, and none destroys what a later step needs
@@ -67,6 +68,7 @@ internal sealed class ErasureRun
             _done = _done with
             {
                 Uploads = await uploads.CountAsync(upload => _selection.Matches(upload.Path), _canceled),
+                Events = await _erasers.Events.EraseAsync(_tenant, _selection.Matches, dryRun: true, _canceled),
             };
         }
         var jobs = await FindJobsAsync(hashes, cursor);
@@ -86,6 +88,8 @@ internal sealed class ErasureRun
         {
             if (!await TryEraseFilesAsync(erasure)) return false;
         }
+        var events = await _erasers.Events.EraseAsync(_tenant, _selection.Matches, dryRun: false, _canceled);
+        _done = _done with { Events = events };
         return true;
     }
 

@@ -5,6 +5,7 @@ using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
+using Millrace.Edge.UploadEvents;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
@@ -12,7 +13,7 @@ namespace Millrace.Edge.Originals;
 /// <summary>Handles <c>PUT</c>, <c>GET</c>, <c>HEAD</c> and <c>DELETE /v1/originals/{path}</c>.</summary>
 internal sealed partial class OriginalEndpoint(
     OriginalLibraries libraries, OriginalUploader uploader, OriginalWriter writer, IResponseBodyWriter body,
-    ILogger<OriginalEndpoint> log)
+    FollowUpReader followUps, ILogger<OriginalEndpoint> log)
 {
     public const string AllowUndecodableName = "allowUndecodable";
 
@@ -28,9 +29,14 @@ internal sealed partial class OriginalEndpoint(
             return OriginalRequest.BadParameter(UploadRules.RemoveLocationName, "true or false");
         if (ReadFlag(call, AllowUndecodableName) is not { } allowsUndecodable)
             return OriginalRequest.BadParameter(AllowUndecodableName, "true or false");
-        var order = new UploadOrder(path, conditions, new(RemoveLocation: removesLocation));
-        var write = await uploader.UploadAsync(call, order with { AllowsUndecodable = allowsUndecodable });
-        return OriginalResponse.From(write);
+        var followUp = followUps.Read(call.Context, path);
+        if (!followUp.IsSuccess) return followUp.Error with { ClosesConnection = true };
+        var order = new UploadOrder(path, conditions, new(RemoveLocation: removesLocation))
+        {
+            AllowsUndecodable = allowsUndecodable,
+            FollowUp = followUp.Value,
+        };
+        return OriginalResponse.From(await uploader.UploadAsync(call, order));
     }
 
     // Returns null if the value is invalid.

@@ -2,6 +2,8 @@ using Microsoft.OpenApi;
 using Millrace.Core.Api;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Preparation;
+using Millrace.Edge.UploadEvents;
 using Millrace.Originals;
 using static Millrace.Web.OpenApi.Schemas;
 
@@ -53,7 +55,11 @@ internal static class OriginalOperations
         Parameters =
         [
             DescribePath(), Query(UploadRules.RemoveLocationName, Removal, Flag(Removal)),
-            Query(OriginalEndpoint.AllowUndecodableName, Undecodable, Flag(Undecodable)), .. DescribeUploadHeaders(),
+            Query(OriginalEndpoint.AllowUndecodableName, Undecodable, Flag(Undecodable)),
+            Query(UploadFollowUp.WebhookField, UploadFollowUp.WebhookText),
+            Query(UploadFollowUp.ContextField, UploadFollowUp.ContextText),
+            Query(PreparedUrls.Field, UploadFollowUp.PrepareText + " Separate the entries with commas."),
+            .. DescribeUploadHeaders(),
         ],
         Body = document => new() { Required = true, Description = UploadBody, Content = DescribeFile(document) },
         Problems = [.. KeyProblems, OriginalProblems.BadPath, .. UploadProblems, .. CommonProblems],
@@ -71,6 +77,19 @@ internal static class OriginalOperations
         [
             OriginalProblems.UploadUrlInvalid, OriginalProblems.UploadUrlExpired, OriginalProblems.UploadUrlUsed,
             .. UploadProblems, .. CommonProblems,
+        ],
+    };
+
+    public static Operation Prepare => new(
+        "prepareOriginal", "Cache the results of an original's image URLs",
+        new Response(200, "Every entry is cached or has failed.", typeof(PreparationDto)),
+        new Response(202, "Conversions are still running.", typeof(PreparationDto)))
+    {
+        Description = "Also requires the convert scope. Each result that is not cached counts as a conversion.",
+        Problems =
+        [
+            .. KeyProblems, OriginalProblems.BadPath, OriginalProblems.NotFound, ProblemKinds.LaneNotAllowed,
+            ProblemKinds.JobsOpenLimited, ProblemKinds.QueueFull, ProblemKinds.QueueUnavailable, .. CommonProblems,
         ],
     };
 
@@ -119,7 +138,7 @@ internal static class OriginalOperations
             Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
             Query("search", "Text in the file name, ignoring case and accents. A request examines at most "
                 + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
-            .. OriginalListEndpoint.Pages.Describe("entries"),
+            .. TimeRange.Describe("modification"), .. OriginalListEndpoint.Pages.Describe("entries"),
         ],
         Problems = [.. KeyProblems, .. CommonProblems],
     };

@@ -6,6 +6,7 @@ using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Edge.UploadEvents;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
@@ -17,7 +18,7 @@ namespace Millrace.Edge.Originals;
 /// <summary>Admits, reads, checks and stores an upload or a copy. A rejected image is never stored.</summary>
 internal sealed class OriginalUploader(
     OriginalWriter writer, BodyReader body, AdmissionGate gate, UploadCheck check, OriginalLibraries libraries,
-    NamedSourceReader sources, IOptions<ConvertOptions> convert, TimeProvider time)
+    NamedSourceReader sources, UploadReporter reporter, IOptions<ConvertOptions> convert, TimeProvider time)
 {
     /// <summary>Stores the request body for the authenticated caller.</summary>
     public async Task<Result<WriteResult, Problem>> UploadAsync(ApiRequest call, UploadOrder order)
@@ -63,11 +64,20 @@ internal sealed class OriginalUploader(
         var isStored = order.IsCopyOfOriginal || await IsStoredAsync(call, order.Path, upload);
         var verdict = isStored ? UploadVerdict.Decodable : await check.RunAsync(call, upload, probed.Value, limits);
         if (!verdict.IsSuccess) return CurlHint.Append(call.Http, verdict.Error)!;
+        return await CommitAsync(call, order, upload, probed.Value, verdict.Value);
+    }
+
+    private async Task<Result<WriteResult, Problem>> CommitAsync(
+        ApiRequest call, UploadOrder order, Upload upload, ImageHeader header, UploadVerdict verdict)
+    {
+        var notes = await reporter.BeginAsync(call, order, upload, header);
+        if (!notes.IsSuccess) return notes.Error;
         var request = OriginalRequest.HashIdempotencyKey(call.Http);
-        var original = Describe(order.Path, upload, probed.Value) with { Request = request };
-        var reason = order.AllowsUndecodable ? null : verdict.Value.UndecodableReason;
+        var original = Describe(order.Path, upload, header) with { Request = request };
+        var reason = order.AllowsUndecodable ? null : verdict.UndecodableReason;
         var conditions = order.Conditions with { MayReplace = reason is null };
         var write = await writer.PutAsync(call, original, conditions, order.Claim);
+        if (write.IsSuccess) await reporter.ReportAsync(call, order, write.Value.After!, notes.Value);
         return write.Error?.Kind == OriginalProblems.Undecodable ? Problem.Create(write.Error.Kind, reason!) : write;
     }
 
@@ -111,4 +121,9 @@ internal sealed record UploadOrder(
 
     /// <summary>Whether the file is one of the tenant's originals, which needs no check.</summary>
     public bool IsCopyOfOriginal { get; init; }
+
+    public UploadFollowUp FollowUp { get; init; } = UploadFollowUp.None;
+
+    /// <summary>The ID of the event if the order allows only one upload, or null.</summary>
+    public Guid? EventId { get; init; }
 }

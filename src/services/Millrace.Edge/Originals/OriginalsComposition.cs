@@ -4,6 +4,7 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.UploadEvents;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
@@ -25,6 +26,7 @@ public static class OriginalsComposition
         services.AddSingleton<UploadAuthorizer>().AddSingleton<TusEndpoint>().AddSingleton<TusReceiver>();
         services.AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
+        services.AddUploadEvents().AddSingleton<UploadReporter>().AddSingleton<PrepareEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
@@ -52,6 +54,10 @@ public static class OriginalsComposition
         api.Post<SignUploadRequest>(SignUploadEndpoint.Path, OriginalOperations.Sign, sign.HandleAsync)
             .Requires(KeyScopes.OriginalsWrite);
         services.GetRequiredService<SignedUploadEndpoint>().Map(api);
+        var prepare = services.GetRequiredService<PrepareEndpoint>();
+        api.Post<PrepareOriginalRequest>(
+            PrepareEndpoint.Path, OriginalOperations.Prepare, prepare.HandleAsync, alsoRequires: KeyScopes.Convert)
+            .Requires(KeyScopes.OriginalsRead);
         MapActions(api, services.GetRequiredService<OriginalActionsEndpoint>());
         MapTrash(api, services.GetRequiredService<TrashEndpoint>(), services.GetRequiredService<RestoreEndpoint>());
     }

@@ -6,6 +6,7 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Admission;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.UploadEvents;
 using Millrace.Imaging.Formats;
 using Millrace.Originals;
 
@@ -13,12 +14,15 @@ namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>POST /v1/originals:sign-upload</c>, which creates a URL for one path of the caller.</summary>
 internal sealed class SignUploadEndpoint(
-    UploadTokens tokens, OriginalLibraries libraries, ImageLimits limits, IRegionDirectory regions, TimeProvider time)
+    UploadTokens tokens, OriginalLibraries libraries, FollowUpReader followUps, ImageLimits limits,
+    IRegionDirectory regions, TimeProvider time)
 {
     public const string Path = OriginalRequest.Path + ":sign-upload";
 
     public async Task<ApiResponse> HandleAsync(ApiRequest call, SignUploadRequest request)
     {
+        var followUp = new UploadFollowUp(request.Webhook, request.Context, request.Prepare ?? []);
+        if (followUps.Check(call.Context, request.Path, followUp) is { } problem) return problem;
         var caller = call.Caller;
         var keyHash = caller.Key is null ? null : ApiKeyCallerSource.GetKeyHash(call.Context).ToString();
         var marks = libraries.Select(caller).ErasureMarks;
@@ -28,7 +32,10 @@ internal sealed class SignUploadEndpoint(
             Math.Min(request.BytesMax, PlanErrors.GetEffectiveLimits(limits, caller.Limits).BytesMax),
             time.GetUtcNow().AddSeconds(request.ExpiresInSeconds), request.Overwrite,
             new(request.GetFormatNames(), request.PixelsMax, request.RemoveLocation),
-            request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null, stamp);
+            request.SingleUse ? Guid.CreateVersion7(time.GetUtcNow()) : null, stamp)
+        {
+            FollowUp = followUp.IsEmpty ? null : followUp,
+        };
         var token = await tokens.ProtectAsync(grant, call.RequestAborted);
         return ApiResponse.Json(new SignedUploadDto(
             GetUrl(call.Http, request.BaseUrl, token), HttpMethods.Put, grant.Path,

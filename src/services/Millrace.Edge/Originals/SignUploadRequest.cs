@@ -1,5 +1,7 @@
 using System.ComponentModel;
+using System.Text.Json;
 using Millrace.Edge.Api.Requests;
+using Millrace.Edge.UploadEvents;
 using Millrace.Imaging.Formats;
 using Millrace.Urls.Inspection;
 using Millrace.Web.OpenApi;
@@ -33,6 +35,13 @@ internal sealed record SignUploadRequest(
 
     [Description("Whether the upload may replace an existing original. Default: true.")]
     public bool Overwrite { get; init; } = true;
+
+    [Description(UploadFollowUp.WebhookText)] public string? Webhook { get; init; }
+
+    [Description(UploadFollowUp.ContextText)]
+    public IReadOnlyDictionary<string, JsonElement>? Context { get; init; }
+
+    [Description(UploadFollowUp.PrepareText)] public IReadOnlyList<string>? Prepare { get; init; }
 
     /// <summary>Returns the canonical names of the allowed formats, or null if all formats are allowed.</summary>
     public List<string>? GetFormatNames() => Formats?.Select(name => name.ToLowerInvariant())

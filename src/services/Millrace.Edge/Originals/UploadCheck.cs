@@ -9,6 +9,7 @@ using Millrace.Edge.Http.Uploads;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
+using Millrace.Imaging.Info;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Edge.Originals;
@@ -19,6 +20,7 @@ internal sealed class UploadCheck(
     TimeProvider time)
 {
     private const int PagesMax = 100;
+    private const string TooLate = "The file was not stored, because it could not be checked in time.";
 
     private static readonly Transform Thumbnail = new() { Width = 16, Height = 16, Format = ImageFormat.Jpeg };
 
@@ -42,13 +44,39 @@ internal sealed class UploadCheck(
             : UploadVerdict.Decodable;
     }
 
+    /// <summary>Computes the ThumbHash. The metadata is empty if this server cannot decode the file.</summary>
+    /// <returns>An error if no kernel was available.</returns>
+    public async Task<Result<ImageMetadata, Problem>> InspectAsync(ApiRequest call, Upload upload, ImageHeader header)
+    {
+        var request = ConversionRequest.CreateInspection(upload.Source, new(InfoParts.Thumbhash, 0, 0, 0));
+        try
+        {
+            using var slot = await EnterAsync(call);
+            var outcome = await ConvertAsync(call, upload, header, request);
+            using var found = outcome.Image;
+            if (outcome.Failure?.Kind() == FailureKind.Service) return ToRetry(outcome);
+            if (found is null) return new ImageMetadata();
+            return ImageMetadata.Read(found.Bytes.Span)
+                ?? throw new InvalidDataException("The kernel did not return valid image metadata.");
+        }
+        catch (OperationCanceledException) when (!call.RequestAborted.IsCancellationRequested)
+        {
+            return ToRetry(ConversionOutcome.From(ConversionFailure.QueueDeadline, TooLate));
+        }
+    }
+
+    private Problem ToRetry(ConversionOutcome outcome) =>
+        Problem.Create(ProblemKinds.FromFailure(outcome.Failure!.Value), outcome.Reason) with
+        {
+            RetryAfter = outcome.RetryAfter ?? gate.RetryAfter(),
+        };
+
     private Result<UploadVerdict, Problem> JudgeFailure(
         Upload upload, ImageHeader header, ConversionOutcome outcome, ConversionFailure failure)
     {
         var problem = ConversionProblems.Create(ProblemKinds.FromFailure(failure), header, outcome.Reason);
         if (failure == ConversionFailure.Damaged) return problem;
-        if (failure.Kind() == FailureKind.Service)
-            return problem with { RetryAfter = outcome.RetryAfter ?? gate.RetryAfter() };
+        if (failure.Kind() == FailureKind.Service) return ToRetry(outcome);
         if (EndMarker.IsMissing(upload.Source.Span, header.Format)) return Truncated(header);
         return new UploadVerdict(outcome.Reason);
     }
@@ -63,15 +91,14 @@ internal sealed class UploadCheck(
             using var slot = await EnterAsync(call);
             foreach (var transform in transforms)
             {
-                var outcome = await ConvertAsync(call, upload, header, transform);
+                var outcome = await ConvertAsync(call, upload, header, new(upload.Source, transform));
                 if (outcome.Image is null) return outcome;
                 outcome.Image.Dispose();
             }
         }
         catch (OperationCanceledException) when (!call.RequestAborted.IsCancellationRequested)
         {
-            return ConversionOutcome.From(
-                ConversionFailure.QueueDeadline, "The file was not stored, because it could not be checked in time.");
+            return ConversionOutcome.From(ConversionFailure.QueueDeadline, TooLate);
         }
         return allFrames.Failure is { } failure ? ConversionOutcome.From(failure, allFrames.Reason) : null;
     }
@@ -98,13 +125,13 @@ internal sealed class UploadCheck(
     }
 
     private async Task<ConversionOutcome> ConvertAsync(
-        ApiRequest call, Upload upload, ImageHeader header, Transform transform)
+        ApiRequest call, Upload upload, ImageHeader header, ConversionRequest request)
     {
         var order = new ConversionOrder
         {
             Id = Guid.CreateVersion7(time.GetUtcNow()),
             Tenant = call.Tenant,
-            Request = new ConversionRequest(upload.Source, transform),
+            Request = request,
             ContentHash = Convert.ToHexStringLower(upload.SourceHash),
             Header = header,
             Remaining = options.Value.RequestTimeout,

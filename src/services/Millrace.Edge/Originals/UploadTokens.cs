@@ -1,9 +1,11 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Millrace.Core.Objects;
+using Millrace.Edge.UploadEvents;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
@@ -17,11 +19,19 @@ internal sealed record UploadGrant(
     string Tenant, string? KeyHash, string Path, long BytesMax, DateTimeOffset ExpiresAt, bool Overwrite,
     UploadRules? Rules = null, Guid? SingleUse = null, string ErasureStamp = "")
 {
+    /// <summary>The event and the prepared sizes, or null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public UploadFollowUp? FollowUp { get; init; }
+
     public UploadOrder ToOrder(WriteConditions conditions)
     {
         conditions = conditions with { ErasureStamp = ErasureStamp };
         if (!Overwrite) conditions = conditions with { IfNoneMatch = [WriteConditions.Any] };
-        return new(Path, conditions, Rules ?? new(), BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null);
+        return new(Path, conditions, Rules ?? new(), BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null)
+        {
+            FollowUp = FollowUp ?? UploadFollowUp.None,
+            EventId = SingleUse,
+        };
     }
 }
 
@@ -32,6 +42,9 @@ internal sealed record UploadGrant(
 internal sealed class UploadTokens(OriginalLibraries libraries)
 {
     public static readonly ObjectKey SecretKey = ObjectKey.Parse("original-upload-secret");
+
+    // Begins a token that has a follow-up. An edge that would send no event cannot decode such a token.
+    private const string FollowUpPrefix = "f.";
 
     private const int SecretBytes = 32;
     private const int NonceBytes = 12;
@@ -49,21 +62,27 @@ internal sealed class UploadTokens(OriginalLibraries libraries)
         using var cipher = new AesGcm(_secret ??= await LoadSecretAsync(cancellationToken), TagBytes);
         var text = JsonSerializer.SerializeToUtf8Bytes(grant, Json.UploadGrant);
         var token = RandomNumberGenerator.GetBytes(NonceBytes + text.Length + TagBytes);
-        cipher.Encrypt(token.AsSpan(..NonceBytes), text, token.AsSpan(NonceBytes..^TagBytes), token.AsSpan(^TagBytes));
-        return Base64Url.EncodeToString(token);
+        var prefix = grant.FollowUp is null ? "" : FollowUpPrefix;
+        cipher.Encrypt(
+            token.AsSpan(..NonceBytes), text, token.AsSpan(NonceBytes..^TagBytes), token.AsSpan(^TagBytes),
+            Encoding.ASCII.GetBytes(prefix));
+        return prefix + Base64Url.EncodeToString(token);
     }
 
     /// <summary>Returns the grant, which may have expired, or null if the token is not authentic.</summary>
     /// <exception cref="ObjectStoreException">The secret cannot be read.</exception>
     public async Task<UploadGrant?> UnprotectAsync(string encoded, CancellationToken cancellationToken)
     {
+        var prefix = encoded.StartsWith(FollowUpPrefix, StringComparison.Ordinal) ? FollowUpPrefix : "";
+        encoded = encoded[prefix.Length..];
         if (!Base64Url.IsValid(encoded, out var length) || length <= NonceBytes + TagBytes) return null;
         using var cipher = new AesGcm(_secret ??= await LoadSecretAsync(cancellationToken), TagBytes);
         var (token, text) = (Base64Url.DecodeFromChars(encoded), new byte[length - NonceBytes - TagBytes]);
         try
         {
             cipher.Decrypt(
-                token.AsSpan(..NonceBytes), token.AsSpan(NonceBytes..^TagBytes), token.AsSpan(^TagBytes), text);
+                token.AsSpan(..NonceBytes), token.AsSpan(NonceBytes..^TagBytes), token.AsSpan(^TagBytes), text,
+                Encoding.ASCII.GetBytes(prefix));
             return JsonSerializer.Deserialize(text, Json.UploadGrant);
         }
         catch (AuthenticationTagMismatchException)

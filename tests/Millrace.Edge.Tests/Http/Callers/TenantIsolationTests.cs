@@ -20,6 +20,7 @@ public sealed class TenantIsolationTests
     private const string AnyOriginal = "/v1/originals/{**path}";
     private const string SignUpload = "/v1/originals:sign-upload";
     private const string Preview = "/v1/originals:preview";
+    private const string Prepare = "/v1/originals:prepare";
     private const string Copy = "/v1/originals:copy";
     private const string Move = "/v1/originals:move";
     private const string DeletePrefix = "/v1/originals:delete-prefix";
@@ -66,6 +67,7 @@ public sealed class TenantIsolationTests
         new("GET", AnyOriginal, KeyScopes.OriginalsRead, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
         new("HEAD", AnyOriginal, KeyScopes.Originals, _ => "/v1/originals/" + KeyServer.Original, IsOwned: true),
         new("GET", Preview, KeyScopes.OriginalsRead, _ => $"{Preview}?path={KeyServer.Original}", IsOwned: true),
+        new("POST", Prepare, KeyScopes.OriginalsRead, _ => Prepare, IsOwned: true),
         new("POST", Copy, KeyScopes.OriginalsWrite, _ => Copy, IsOwned: true),
         new("POST", Move, KeyScopes.OriginalsWrite, _ => Move, IsOwned: true),
         new("POST", SetFocalPoint, KeyScopes.OriginalsWrite, _ => SetFocalPoint, IsOwned: true),
@@ -178,7 +180,7 @@ public sealed class TenantIsolationTests
         {
             using var answer = await SendAsync(server, call, key);
 
-            var isAllowed = scope.HasFlag(call.Route == Preview ? call.Scope | KeyScopes.Convert : call.Scope);
+            var isAllowed = scope.HasFlag(call.Route is Preview or Prepare ? call.Scope | KeyScopes.Convert : call.Scope);
             Assert.Equal((call, !isAllowed), (call, answer.StatusCode == HttpStatusCode.Forbidden));
             if (isAllowed) continue;
             Assert.Contains("insufficient_scope", answer.Headers.WwwAuthenticate.ToString(), StringComparison.Ordinal);
@@ -262,6 +264,7 @@ public sealed class TenantIsolationTests
             // The owner's move fails because the copy exists, so the original remains for the following calls.
             { Route: Copy or Move } => Json($$"""{"source": "original:///{{KeyServer.Original}}", "path": "copy"}"""),
             { Route: SetFocalPoint } => Json($$"""{"path": "{{KeyServer.Original}}", "focalPoint": null}"""),
+            { Route: Prepare } => Json($$"""{"path": "{{KeyServer.Original}}", "prepare": ["w:20"]}"""),
             { Route: DeletePrefix } => Json("""{"prefix": "copy"}"""),
             { Route: Erase } => Json($$"""{"path": "{{KeyServer.Original}}"}"""),
             { Route: Restore } => Json($$"""{"id": "{{await GetTrashedIdAsync(server)}}"}"""),

@@ -1,5 +1,6 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Webhooks;
+using Millrace.Edge.UploadEvents;
 using Millrace.Web.OpenApi;
 using static Millrace.Web.OpenApi.Schemas;
 
@@ -13,6 +14,9 @@ internal static class WebhookPayloadDescription
         ["jobFinished"] = Describe(
             "jobFinished", "A job has finished", "the job's webhook",
             document.AddSchema("WebhookEvent", DescribeEvent(WebhookEvents.OfJobs, DescribeJob()))),
+        ["originalStored"] = Describe(
+            "originalStored", "An upload is stored, and its sizes are prepared", "the upload's webhook",
+            RecordSchemas.GetSchema(document, typeof(OriginalEventDto))),
         ["budgetReached"] = Describe(
             "budgetReached", "80% or 100% of a monthly budget is used", "the endpoints that list the event type",
             document.AddSchema(
@@ -62,6 +66,7 @@ internal static class WebhookPayloadDescription
 
     private static OpenApiSchema DescribeJob() => Object(
         ("id", Text("The job ID.")),
+        ("source", Text("The source that the job named, without a URL's query. Omitted if the image was the body.")),
         ("acceptedAt", Time()),
         ("finishedAt", Time()),
         ("expiresAt", Time("The time until which the results are retained.")),

@@ -42,7 +42,7 @@ internal sealed class RecoveryPass(IObjectStore store, ITicketQueue queue, Drain
         try
         {
             if (await _jobs.GetRecordAsync(job.RecordKey, cancellationToken) is not { } record)
-                return await CloseAsync(job, cancellationToken);
+                return await RecoverEventAsync(job, cancellationToken);
             return await _jobs.GetOutcomeAsync(record.Tenant, record.Id, cancellationToken) is { } outcome
                 ? await RecoverWebhookAsync(job, record, outcome, cancellationToken)
                 : await RecoverJobAsync(job, record, cancellationToken);
@@ -77,6 +77,23 @@ internal sealed class RecoveryPass(IObjectStore store, ITicketQueue queue, Drain
             return await CloseAsync(job, cancellationToken);
         var ticket = JobTickets.CreateWebhook(record, SelectCell(record), time.GetUtcNow());
         return await EnqueueAsync(ticket, cancellationToken);
+    }
+
+    // An entry without a job can belong to the event of an upload, whose delivery contains its message.
+    private async Task<bool> RecoverEventAsync(OpenJob entry, CancellationToken cancellationToken)
+    {
+        var key = ObjectKey.Parse(WebhookKeys.Deliveries + entry.Key.ToString()[JobKeys.Open.Length..]);
+        var delivery = await _webhooks.GetDeliveryAsync(key, cancellationToken);
+        if (delivery is not { IsOriginalEvent: true, State: DeliveryState.Pending })
+            return await CloseAsync(entry, cancellationToken);
+        DateTimeOffset[] times = [GetDueTime(entry), delivery.NextAt ?? delivery.BegunAt];
+        if (!drains.IsDrainedAfter(delivery.Tenant, Lane.Webhook, times.Max())) return false;
+        if (await IsScheduledAsync(entry.Id, cancellationToken)) return false;
+        if (await _jobs.IsDeadLetterAsync(entry.Id, Lane.Webhook, cancellationToken))
+            return await CloseAsync(entry, cancellationToken);
+        await _webhooks.PutAsync(new WebhookDue(delivery.Tenant, entry.Id, delivery.BegunAt, false), cancellationToken);
+        await _jobs.MarkOpenAsync(delivery.Tenant, entry.Id, cancellationToken);
+        return true;
     }
 
     // A webhook that a sender has deferred has a scheduled attempt, but neither a ticket nor a delivery.

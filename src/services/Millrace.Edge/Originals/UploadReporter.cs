@@ -1,0 +1,59 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Millrace.Edge.Api.Requests;
+using Millrace.Edge.Http.Uploads;
+using Millrace.Edge.UploadEvents;
+using Millrace.Imaging.Formats;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Originals;
+
+/// <summary>What an upload's follow-up needs to know from before the file's commit.</summary>
+internal sealed record UploadNotes(byte[]? Thumbhash, string ErasureStamp);
+
+/// <summary>
+/// Makes the follow-up of an upload durable. This happens after the file's commit, so no event names a file that was
+/// never stored, and before the response, so no acknowledged upload lacks its event.
+/// </summary>
+internal sealed class UploadReporter(
+    UploadCheck check, OriginalLibraries libraries, UploadEventPublisher publisher, PendingUploads pending,
+    PendingUploadService service, TimeProvider time)
+{
+    // The first bytes of a version 7 UUID contain the time, which orders the delivery log, and the version.
+    private const int KeptIdBytes = 9;
+
+    /// <summary>Call this before the file is stored. Returns an error if no kernel is available.</summary>
+    public async Task<Result<UploadNotes, Problem>> BeginAsync(
+        ApiRequest call, UploadOrder order, Upload upload, ImageHeader header)
+    {
+        if (order.FollowUp.Webhook is null) return new UploadNotes(null, "");
+        var metadata = await check.InspectAsync(call, upload, header);
+        if (!metadata.IsSuccess) return metadata.Error;
+        var marks = libraries.Select(call.Caller).ErasureMarks;
+        return new UploadNotes(
+            metadata.Value.Thumbhash, await marks.ReadStampAsync(call.Tenant, order.Path, call.RequestAborted));
+    }
+
+    /// <summary>Call this after the file is stored. A client that disconnects does not cancel it.</summary>
+    /// <exception cref="IOException">The object store failed, so the upload must not be acknowledged.</exception>
+    public async Task ReportAsync(ApiRequest call, UploadOrder order, StoredOriginal stored, UploadNotes notes)
+    {
+        if (order.FollowUp.IsEmpty) return;
+        var upload = new StoredUpload(
+            order.EventId ?? CreateEventId(call, order, stored), call.Tenant, stored.Version,
+            OriginalResponse.ToDto(stored), notes.Thumbhash, order.FollowUp, notes.ErasureStamp);
+        if (order.FollowUp.Prepare.Count > 0) service.Start(await pending.AddAsync(upload, CancellationToken.None));
+        else await publisher.PublishAsync(libraries.Select(call.Caller), upload, null, CancellationToken.None);
+    }
+
+    // A retry of the request that stored the file gets the same ID. Any other upload of the same bytes gets a new one.
+    private Guid CreateEventId(ApiRequest call, UploadOrder order, StoredOriginal stored)
+    {
+        if (!stored.IsResultOf(OriginalRequest.HashIdempotencyKey(call.Http), stored.Sha256))
+            return Guid.CreateVersion7(time.GetUtcNow());
+        var version = stored.Version.ToByteArray(bigEndian: true);
+        var followUp = JsonSerializer.SerializeToUtf8Bytes(order.FollowUp, ApiJson.Options);
+        var hash = SHA256.HashData([.. version, .. followUp]);
+        return new([.. version[..KeptIdBytes], .. hash[KeptIdBytes..version.Length]], bigEndian: true);
+    }
+}

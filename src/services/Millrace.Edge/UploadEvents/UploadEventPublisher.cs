@@ -1,0 +1,59 @@
+using System.Text.Json;
+using Millrace.Core.Jobs;
+using Millrace.Core.Objects;
+using Millrace.Core.Webhooks;
+using Millrace.Edge.Preparation;
+using Millrace.Originals;
+using Millrace.Outbound;
+
+namespace Millrace.Edge.UploadEvents;
+
+/// <summary>Hands the event of an upload to the webhook senders. Repeating this creates no second event.</summary>
+internal sealed class UploadEventPublisher(
+    IObjectStore store, WebhookObjects webhooks, JobRepository jobs, WebhookDestinations destinations,
+    TimeProvider time)
+{
+    /// <summary>Returns when the event is durable, or if the upload has no webhook or has been erased.</summary>
+    /// <exception cref="ObjectStoreException">The store failed.</exception>
+    public async Task PublishAsync(
+        OriginalLibrary library, StoredUpload upload, PreparationResult? prepared, CancellationToken cancellationToken)
+    {
+        if (upload.FollowUp.Webhook is not { } webhook) return;
+        if (await IsErasedAsync(library, upload, cancellationToken)) return;
+        await webhooks.ScheduleAsync(CreateDelivery(upload, webhook, prepared), cancellationToken);
+
+        // The edges send the ticket of an open delivery again if the queue loses it.
+        await jobs.MarkOpenAsync(upload.Tenant, upload.Id, cancellationToken);
+
+        // An erasure may have looked for the path's deliveries before this one was stored.
+        if (await IsErasedAsync(library, upload, cancellationToken))
+            await store.DeleteAsync(WebhookKeys.GetDeliveryKey(upload.Tenant, upload.Id), cancellationToken);
+    }
+
+    // While the file exists, an erasure has either ended before its commit, or has yet to look for deliveries.
+    private static async Task<bool> IsErasedAsync(
+        OriginalLibrary library, StoredUpload upload, CancellationToken cancellationToken)
+    {
+        var (tenant, path) = (upload.Tenant, upload.Original.Path);
+        if (await library.ErasureMarks.ReadStampAsync(tenant, path, cancellationToken) == upload.ErasureStamp)
+            return false;
+        return (await library.FindAsync(tenant, path, cancellationToken))?.Version != upload.Version;
+    }
+
+    private WebhookDelivery CreateDelivery(StoredUpload upload, string webhook, PreparationResult? prepared)
+    {
+        var now = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds());
+        var subscribed = destinations.Find(upload.Tenant, webhook).Endpoint?.Events ?? [];
+        return new()
+        {
+            Id = upload.Id,
+            Tenant = upload.Tenant,
+            MessageId = OriginalEvent.GetMessageId(upload.Id),
+            Type = subscribed.DefaultIfEmpty(WebhookEvent.Succeeded).First().ToTypeName(),
+            Endpoint = webhook,
+            Body = JsonSerializer.Serialize(OriginalEventDto.Create(upload, prepared, now), ApiJson.Options),
+            State = DeliveryState.Pending,
+            BegunAt = now,
+        };
+    }
+}
