@@ -56,6 +56,7 @@ internal static class OriginalsCommand
         CopyCommands.CreateCopy(),
         CopyCommands.CreateRename(),
         FocusCommand.Create(),
+        PrepareCommand.Create(),
         ImportCommand.Create(),
         ExportCommand.Create(),
         TrashCommand.Create(),
