@@ -42,6 +42,7 @@ public sealed class ParameterEffectTests(Kernels kernels)
         ("format=bmp", ["or-source"]),
         ("format=png", ["effort", "palette", "depth", "colors"]),
         ("watermark=upload&watermark-gravity=south-east", ["watermark-margin"]),
+        ("watermark=text:a title that is much too long for one line of the image", ["watermark-wrap"]),
     }.SelectMany(row => row.Names, (row, name) => KeyValuePair.Create(name, row.Context)).ToDictionary();
 
     // The thumbnail parameter needs a special AVIF file and is covered by PartTests. VideoTests covers video.

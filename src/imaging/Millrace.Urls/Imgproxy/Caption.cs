@@ -39,6 +39,13 @@ internal static class Caption
         return caption is null ? marks : marks with { Next = Append(marks.Next, caption) };
     }
 
+    /// <summary>Returns an error if a preset has left no room for the caption.</summary>
+    public static ImageUrlError? CheckCount(in UrlDraft draft, Transform transform)
+    {
+        if (draft.Caption is null || transform.GetWatermarks().Count() <= Watermark.CountMax) return null;
+        return ImageUrlError.Create(Name, "", $"at most {Watermark.CountMax} watermarks, including the caption");
+    }
+
     private static string ToMarkup(string text, int size, Color color)
     {
         var escaped = text

@@ -1,5 +1,4 @@
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Transforms;
 using Millrace.Primitives;
 using Millrace.Urls.Signing;
 
@@ -53,8 +52,7 @@ public static class ImageUrlReader
         if (draft.Format == ImageFormat.Svg && EditsContent(draft)) draft.Format = null;
         if (rules.PassesSvg) draft.SkipFormats = [.. draft.SkipFormats ?? [], ImageFormat.Svg];
         var url = Build(source, in draft, GetNegotiableFormats(in draft, rules), rules);
-        if (draft.Caption is not null && url.Transform.GetWatermarks().Count() > Watermark.CountMax)
-            return Reject(Caption.Name, "", $"at most {Watermark.CountMax} watermarks, including the caption");
+        if (Caption.CheckCount(in draft, url.Transform) is { } tooMany) return tooMany;
         return url with { IsSourceEncrypted = SourceReader.IsEncrypted(rest) };
     }
 

@@ -63,9 +63,13 @@ internal sealed record EraseOriginalsRequest : ActionRequest
     {
         if (Cursor is not null && JobKeys.ParseId(Cursor) is null)
             return Reject("cursor", "the value of 'next' from a previous response");
-        if (Path is not null && Prefix is not null) return Reject("prefix", "either a path or a prefix");
-        if (Path is not null)
-            return OriginalPath.Check(Path) is null ? null : Reject("path", "a path, such as sellers/42/a.jpg");
+        if (Path is null) return CheckPrefix();
+        if (Prefix is not null) return Reject("prefix", "either a path or a prefix");
+        return OriginalPath.Check(Path) is null ? null : Reject("path", "a path, such as sellers/42/a.jpg");
+    }
+
+    private Problem? CheckPrefix()
+    {
         var isFolder = Prefix is [.. var folder, '/'] && OriginalPath.Check(folder) is null;
         return isFolder ? null : Reject("prefix", "a folder that ends in a slash, such as sellers/42/");
     }

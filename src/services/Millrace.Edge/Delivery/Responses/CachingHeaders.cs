@@ -32,6 +32,14 @@ internal static class CachingHeaders
         IHeaderDictionary headers, ImageRequest request, SourceVersion source, CacheStatus status,
         ImageServingOptions options, DateTimeOffset now)
     {
+        SetLifetime(headers, request, source, status, options, now);
+        if (request.Url.IsPrivate) headers.CacheControl = MakePrivate(headers.CacheControl.ToString());
+    }
+
+    private static void SetLifetime(
+        IHeaderDictionary headers, ImageRequest request, SourceVersion source, CacheStatus status,
+        ImageServingOptions options, DateTimeOffset now)
+    {
         var remaining = request.Url.ExpiresAt - now;
         if (request.IsPrivate)
         {
@@ -53,7 +61,6 @@ internal static class CachingHeaders
             var lifetime = ClientLifetime.Choose(request, visible, options, now).Cap(remaining);
             headers.CacheControl = GetOwnHeader(CacheDirectives.Parse(visible.CacheControl), status, lifetime);
         }
-        if (request.Url.IsPrivate) headers.CacheControl = MakePrivate(headers.CacheControl.ToString());
     }
 
     private static string MakePrivate(string header) =>
