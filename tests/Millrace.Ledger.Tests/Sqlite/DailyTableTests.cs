@@ -13,16 +13,14 @@ public sealed class DailyTableTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _folder.DisposeAsync();
 
-    [Theory]
-    [InlineData("")]
-    [InlineData("DROP TRIGGER daily_replace; DROP TRIGGER daily_insert; DROP TRIGGER daily_delete; DROP TABLE daily")]
-    public async Task FileOfVersion1_IsMigratedByTheWriterAndNotByAReader(string removal)
+    [Fact]
+    public async Task FileOfVersion1_WithoutTotals_IsMigratedByTheWriterAndNotByAReader()
     {
         using var file = await WriteHistoryAsync();
-        file.Execute($"PRAGMA user_version = 1; {removal}");
-        var day = _history.From - _history.From.TimeOfDay;
-        var days = _folder.CreateUnopened().ReadDaysAsync("one", day, day.AddDays(2), Cancel);
-        await Assert.ThrowsAsync<UsageLedgerException>(async () => await days.ToListAsync(Cancel));
+        file.Execute("PRAGMA user_version = 1");
+        file.Execute(
+            "DROP TRIGGER daily_replace; DROP TRIGGER daily_insert; DROP TRIGGER daily_delete; DROP TABLE daily");
+        await Assert.ThrowsAsync<UsageLedgerException>(ReadAnswersAsync);
 
         var ledger = await _folder.OpenBothAsync();
 
@@ -32,16 +30,27 @@ public sealed class DailyTableTests : IAsyncDisposable
         Assert.Equal(_history.Answers, file.QueryInt64("SELECT sum(answers) FROM daily"));
     }
 
+    // The budgets are checked before the writer has started.
+    [Fact]
+    public async Task FileOfVersion1_WithTotals_IsReadableBeforeAndAfterTheMigration()
+    {
+        using var file = await WriteHistoryAsync();
+        file.Execute("PRAGMA user_version = 1");
+
+        var before = await ReadAnswersAsync();
+        await _folder.OpenAsync();
+
+        var expected = _history.Sums("one").Sum(sum => sum.Answers);
+        Assert.Equal((expected, expected), (before, await ReadAnswersAsync()));
+    }
+
     [Fact]
     public async Task ReadDays_DoesNotReadUsageRows()
     {
         using var file = await WriteHistoryAsync();
         file.Execute("DROP TABLE usage");
-        var (day, cancel) = (_history.From - _history.From.TimeOfDay, TestContext.Current.CancellationToken);
 
-        var days = await _folder.CreateUnopened().ReadDaysAsync("one", day, day.AddDays(2), cancel).ToListAsync(cancel);
-
-        Assert.Equal(_history.Sums("one").Sum(sum => sum.Answers), days.Sum(sum => sum.Answers));
+        Assert.Equal(_history.Sums("one").Sum(sum => sum.Answers), await ReadAnswersAsync());
     }
 
     [Fact]
@@ -52,6 +61,13 @@ public sealed class DailyTableTests : IAsyncDisposable
         file.Execute("DELETE FROM usage");
 
         Assert.Equal(0, file.QueryInt64("SELECT count(*) FROM daily"));
+    }
+
+    private async Task<long> ReadAnswersAsync()
+    {
+        var day = _history.From - _history.From.TimeOfDay;
+        var days = await _folder.CreateUnopened().ReadDaysAsync("one", day, day.AddDays(2), Cancel).ToListAsync(Cancel);
+        return days.Sum(sum => sum.Answers);
     }
 
     private async Task<SqliteConnection> WriteHistoryAsync()

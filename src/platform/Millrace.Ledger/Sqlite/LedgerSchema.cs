@@ -6,6 +6,9 @@ namespace Millrace.Ledger.Sqlite;
 /// <summary>The tables of the ledger file, and the migrations that create them.</summary>
 internal static class LedgerSchema
 {
+    /// <summary>Returns 1 if the file has the table of daily totals.</summary>
+    public const string HasDailySql = "SELECT count(*) FROM sqlite_schema WHERE name = 'daily'";
+
     private const string UsageTables = """
         CREATE TABLE usage (
             tenant TEXT NOT NULL, minute INTEGER NOT NULL, key TEXT NOT NULL, lane INTEGER NOT NULL,
@@ -49,7 +52,7 @@ internal static class LedgerSchema
     {
         connection.CreateFunction("job_fingerprint", (string id) => LedgerTables.GetJobFingerprint(Guid.Parse(id)));
         connection.Execute(JobTables);
-        var hasDaily = connection.QueryInt64("SELECT count(*) FROM sqlite_schema WHERE name = 'daily'") > 0;
+        var hasDaily = connection.QueryInt64(HasDailySql) > 0;
         if (!hasDaily) connection.Execute(DailyTable);
     }
 

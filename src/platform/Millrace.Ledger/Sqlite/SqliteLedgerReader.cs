@@ -61,14 +61,14 @@ internal sealed class SqliteLedgerReader(string folder) : IUsageRows
     }
 
     /// <summary>Implements <see cref="IUsageLedger.ReadDaysAsync"/>.</summary>
-    /// <exception cref="UsageLedgerException">No writer has migrated the file yet.</exception>
+    /// <exception cref="UsageLedgerException">No writer has added the daily totals yet.</exception>
     public async IAsyncEnumerable<UsageSum> ReadDaysAsync(
         string tenant, MinuteRange days, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await Task.Yield();
         using var file = LedgerFile.OpenForReading(folder);
         cancellationToken.ThrowIfCancellationRequested();
-        if (Query(file, "PRAGMA user_version", reader => reader.GetInt32(0))[0] < LedgerSchema.Layout.Version)
+        if (!Query(file, LedgerSchema.HasDailySql, reader => reader.GetBoolean(0))[0])
         {
             throw new UsageLedgerException(
                 $"{file.Connection.DataSource} needs a migration. Start this version of the server on it once.");
