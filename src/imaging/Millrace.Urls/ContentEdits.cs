@@ -14,9 +14,10 @@ internal static class ContentEdits
     public static bool EditsContent(this Transform transform)
     {
         var adds = transform.Watermark is not null;
+        var covers = transform.Tones is { Colorize: not null } or { Gradient: not null };
         var blurs = transform is not { Blur: 0, BlurFaces: 0, BlurAreas: null, ProgressiveBlur: null, Pixelate: 0 };
         var cuts = transform is not { Crop: null, FaceCrop: 0, Corners: null };
         var moves = transform is not { Rotate: 0, Tilt: 0, Flip: Flip.None };
-        return adds || blurs || cuts || moves;
+        return adds || covers || blurs || cuts || moves;
     }
 }

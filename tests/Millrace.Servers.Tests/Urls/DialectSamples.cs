@@ -21,7 +21,7 @@ internal sealed record DialectSamples
             Concealing =
             [
                 "/unsafe/bl:20/plain/{0}", "/unsafe/bl:20/skp:jpg:svg/plain/{0}", "/unsafe/pix:60/plain/{0}@svg",
-                "/unsafe/c:10:10:nowe/skp:jpg:svg/plain/{0}",
+                "/unsafe/c:10:10:nowe/skp:jpg:svg/plain/{0}", "/unsafe/col:1:000000/skp:jpg:svg/plain/{0}",
             ],
             Unsupported = [("watermark", "/unsafe/wm:1/plain/{0}"), ("raw", "/unsafe/raw:1/bl:20/plain/{0}")],
         },

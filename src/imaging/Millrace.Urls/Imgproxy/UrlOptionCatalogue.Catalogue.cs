@@ -105,7 +105,7 @@ public static partial class UrlOptionCatalogue
             + "returns the smallest result among JPEG, PNG and the formats negotiated through the Accept header. "
             + "Default: the source format.",
             (ref d, ref a) => ReadFormat(ref d, a.ReadNext()),
-            "svg returns an SVG source sanitized, or rasterized if the URL has a watermark, blur, crop or rotation."),
+            "svg returns an SVG source sanitized, or rasterized for a watermark, overlay, blur, crop or rotation."),
         Create("disable_animation", ["da"], BooleanSyntax, "Uses only the first frame of an animation. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.IsStill)),
         Create("strip_metadata", ["sm"], BooleanSyntax, "Removes EXIF, XMP and IPTC metadata. Default: true.",

@@ -18,11 +18,11 @@ public static partial class UrlOptionCatalogue
         Create("skip_processing", ["skp", "sp"], "a colon-separated list of formats",
             "Returns the source image unprocessed if its format is in the list and the output format is the same.",
             ReadSkipFormats,
-            "An SVG is always sanitized. A URL with a watermark, blur, crop or rotation is converted."),
+            "An SVG is always sanitized. A URL with a watermark, overlay, blur, crop or rotation is converted."),
         Create("raw", [], BooleanSyntax, "Returns the source file unprocessed. Default: false.",
             (ref d, ref a) => a.ReadBoolean(ref d.IsRaw),
             "An unsigned URL returns only an image, without its private metadata, unless the allowed options name raw. "
-            + "Cannot be combined with a watermark, blur, crop or rotation."),
+            + "Cannot be combined with a watermark, overlay, blur, crop or rotation."),
         Create("cachebuster", ["cb"], "any text",
             "Changes the URL without affecting the result, so that no cache returns an older copy.",
             ReadCacheBuster, mayBeEmpty: true),

@@ -102,7 +102,7 @@ public sealed class MountPolicy
     private ImageUrlError? CheckEdits(ImageUrl url)
     {
         if (url.IsRaw && url.EditsContent())
-            return new("raw", "1", "options without a watermark, blur, crop or rotation, which raw would skip");
+            return new("raw", "1", "no watermark, overlay, blur, crop or rotation, which raw would skip");
         foreach (var ignored in url.IgnoredOptions)
         {
             if (Mount.Dialect.FindContentOption(ignored) is { } name && !Rules.IgnoredOptions.Contains(name))
