@@ -98,6 +98,7 @@ public sealed partial class GuardedClient : IDisposable
     {
         var cookies = new RedirectCookies();
         var text = call.Url;
+        TimeSpan? lifetime = null;
         for (var redirects = 0; redirects <= call.RedirectsMax; redirects++)
         {
             var isRedirected = redirects > 0;
@@ -107,7 +108,8 @@ public sealed partial class GuardedClient : IDisposable
                 return OutboundResult.Failure(OutboundUrlError.HostNotListed, isRedirected);
             var response = await SendWithIssuersAsync(call, text, url, cookies, cancellationToken);
             if (call.RedirectsMax == 0 || RequestTargets.GetRedirect(response.Message, text, url) is not { } next)
-                return new(response, null) { IsRedirected = isRedirected };
+                return new(response, null) { IsRedirected = isRedirected, RedirectLifetime = lifetime };
+            lifetime = Enumerable.Min([lifetime, RequestTargets.GetLifetime(response.Message)]);
             using (response) cookies.Store(response.Message, url);
             text = next;
         }

@@ -18,6 +18,9 @@ public sealed class OutboundResult(OutboundResponse? response, OutboundFault? fa
     /// <summary>Whether the response, or the refusal of a URL, concerns the target of a redirect.</summary>
     public bool IsRedirected { get; internal init; }
 
+    /// <summary>The shortest time for which a redirect said that it stays valid, or null if none said so.</summary>
+    public TimeSpan? RedirectLifetime { get; internal init; }
+
     internal static OutboundResult Failure(OutboundFaultKind kind, string reason) => new(null, new(kind, reason));
 
     internal static OutboundResult Failure(OutboundUrlError error, bool isRedirected)

@@ -55,6 +55,7 @@ internal sealed class ScriptedOrigin : StubServer
         response.Headers.CacheControl = file.CacheControl;
         response.Headers.Vary = file.Vary;
         response.Headers.Expires = file.Expires?.ToString("R");
+        response.Headers.Location = file.Location;
         if (response.StatusCode == StatusCodes.Status304NotModified) return;
         response.ContentLength = file.Bytes.Length;
         await response.Body.WriteAsync(file.Bytes, context.RequestAborted);
@@ -64,6 +65,7 @@ internal sealed class ScriptedOrigin : StubServer
     {
         if (IsFailing) return StatusCodes.Status503ServiceUnavailable;
         if (file is null) return StatusCodes.Status404NotFound;
+        if (file.Location is not null) return StatusCodes.Status302Found;
         return request.Headers.IfNoneMatch == file.ETag ? StatusCodes.Status304NotModified : StatusCodes.Status200OK;
     }
 }
@@ -76,6 +78,9 @@ internal sealed record OriginFile(byte[] Bytes, string? CacheControl = null)
     public string ETag { get; init; } = $"\"{System.Convert.ToHexString(SHA256.HashData(Bytes))}\"";
 
     public string? Vary { get; init; }
+
+    /// <summary>The target to which the origin redirects, or null.</summary>
+    public string? Location { get; init; }
 
     public DateTimeOffset? Expires { get; init; }
 

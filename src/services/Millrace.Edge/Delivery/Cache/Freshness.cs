@@ -15,7 +15,9 @@ internal readonly record struct Freshness(bool IsFresh, bool AllowsStaleWhileRev
         var directives = CacheDirectives.Parse(source.CacheControl);
         if (now - source.SaidAt is not { } age || age < TimeSpan.Zero || !directives.IsStorable || directives.NoCache)
             return default;
-        var staleness = age - (GetLifetime(directives, source) ?? defaults.SourceTtl);
+        var lifetime = GetLifetime(directives, source) ?? defaults.SourceTtl;
+        if (source.RedirectLifetime < lifetime) lifetime = source.RedirectLifetime.Value;
+        var staleness = age - lifetime;
         return new(
             staleness < TimeSpan.Zero,
             AllowsStale(directives, directives.StaleWhileRevalidate, defaults.StaleWhileAsked, staleness),

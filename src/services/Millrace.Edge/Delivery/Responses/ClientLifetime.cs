@@ -46,10 +46,11 @@ internal readonly record struct ClientLifetime(TimeSpan MaxAge, string Directive
         var stated = (origin.MaxAge ?? source.Lifetime) - age;
         var shared = origin.SharedMaxAge - age;
         var unstated = shared < Unversioned ? shared.Value : Unversioned;
-        return new(stated ?? unstated, origin.MustRevalidate ? "must-revalidate" : "")
+        var lifetime = new ClientLifetime(stated ?? unstated, origin.MustRevalidate ? "must-revalidate" : "")
         {
             SharedMaxAge = shared,
             NoCache = origin.NoCache,
         };
+        return lifetime.Cap(source.RedirectLifetime - age);
     }
 }

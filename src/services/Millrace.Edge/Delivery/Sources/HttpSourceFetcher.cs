@@ -29,7 +29,10 @@ internal sealed class HttpSourceFetcher(
     {
         using var sent = await client.SendAsync(CreateCall(fetch), cancellationToken);
         if (sent.Response is not { } response) return FromFault(AddRemedies(sent.Fault!), sent.IsRedirected);
-        var version = SourceVersionReader.Read(response, time.GetUtcNow());
+        var version = SourceVersionReader.Read(response, time.GetUtcNow()) with
+        {
+            RedirectLifetime = sent.RedirectLifetime,
+        };
         if (response.Status == HttpStatusCode.NotModified && fetch.Read.Known is { CanBeAskedFor: true } known)
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
         if (!IsWholeFile(response) && !IsRequestedRange(response, fetch.Read)) return FromStatus((int)response.Status);

@@ -20,6 +20,9 @@ internal sealed record SourceVersion
     /// </summary>
     public TimeSpan? Lifetime { get; init; }
 
+    /// <summary>How long the redirects to the source stay valid, or null if there were none that said so.</summary>
+    public TimeSpan? RedirectLifetime { get; init; }
+
     /// <summary>The time of the response on this server's clock, minus its Age header. Null if never fetched.</summary>
     public DateTimeOffset? SaidAt { get; init; }
 

@@ -40,6 +40,7 @@ internal static class SourceVersionReader
         CacheControl = update.CacheControl ?? known.CacheControl,
         Lifetime = update.Lifetime
             ?? NotNegative(known.Lifetime - NotNegative(update.SaidAt - known.SaidAt).GetValueOrDefault()),
+        RedirectLifetime = update.RedirectLifetime,
         SaidAt = update.SaidAt,
     };
 
