@@ -16,6 +16,7 @@ internal static unsafe class AomEncoder
     private const uint AllIntra = 2;
     private const int ConstantQuality = 3;
     private const int SetColorRange = 52;
+    private const int SetSkipFilters = 157;
     private const int Planar420 = 0x102;
     private const int Planar444 = 0x106;
     private const int AbiMismatch = 3;
@@ -24,6 +25,7 @@ internal static unsafe class AomEncoder
     private const int AbiFirst = 25;
     private const int AbiLast = 45;
 
+    private static readonly Version SkipFiltersSince = new(3, 6);
     private static readonly Version ImageTuningSince = new(3, 13);
 
     // Without the tuning, graphics reach the score of photographs at a level that is this much coarser.
@@ -73,9 +75,9 @@ internal static unsafe class AomEncoder
             {
                 if (!SetOption(context, name, value)) return null;
             }
-            // The function is variadic, but Linux passes integers to it in the same registers on x64 and ARM64.
-            if (((delegate* unmanaged<long*, int, int, int>)Find("aom_codec_control"))(context, SetColorRange, 1) != 0)
-                return null;
+            if (!Enable(context, SetColorRange)) return null;
+            // The encoder filters its own copy of a frame only to predict the next one. The file stays the same.
+            if (Version >= SkipFiltersSince && !Enable(context, SetSkipFilters)) return null;
             return Send(context, image) ? Receive(context) : null;
         }
         finally
@@ -129,6 +131,10 @@ internal static unsafe class AomEncoder
             outcome = initialize(context, codec, settings, 0, abi);
         return outcome == 0;
     }
+
+    // The function is variadic, but Linux passes integers to it in the same registers on x64 and ARM64.
+    private static bool Enable(long* context, int control) =>
+        ((delegate* unmanaged<long*, int, int, int>)Find("aom_codec_control"))(context, control, 1) == 0;
 
     private static bool SetOption(long* context, string name, object value)
     {
