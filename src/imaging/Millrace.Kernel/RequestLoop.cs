@@ -1,5 +1,5 @@
-using Millrace.Imaging.Conversions;
 using Millrace.Imaging.KernelProtocol;
+using Millrace.Jpeg.Buffers;
 using Millrace.Kernel.Conversion;
 using Millrace.Kernel.Frames;
 using Millrace.Kernel.Pixels;
@@ -12,38 +12,46 @@ internal static class RequestLoop
 {
     // How long a kernel must be idle before it releases memory. This is longer than the usual gap between two requests
     // to the same kernel under load.
-    private static readonly TimeSpan IdleBeforeTrim = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleBeforeRelease = TimeSpan.FromSeconds(1);
+
+    // A busy kernel returns its free pages after this much CPU time, so it keeps only those that recent images have
+    // used. Doing so after every image would double the time to decode an AVIF.
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns the exit code when the worker closes the socket or violates the protocol.</summary>
     public static int Run(
         FrameChannel channel, Converter converter, KernelSettings settings, Action<ReadOnlyMemory<byte>>? onImage)
     {
+        var trimmedAt = Environment.CpuUsage.TotalTime;
         while (true)
         {
-            var received = channel.Receive(settings.Limits.BytesMax);
-            if (received.Request is null) return received.Closed ? 0 : KernelHost.ExitProtocol;
-            var (request, isLarge) = (received.Request, false);
-            using (var pixels = request.Further.Count > 0 ? new DecodeCache() : null)
+            if (AnswerNext(channel, converter, settings, onImage) is { } exitCode) return exitCode;
+            OpenBuffers.DisposeAll();
+            if (Environment.CpuUsage.TotalTime - trimmedAt >= TrimInterval)
             {
-                foreach (var transform in request.Further.Prepend(request.Transform))
-                {
-                    ResourceLimits.AllowCpuSeconds(settings.CpuSecondsMax);
-                    onImage?.Invoke(request.Source);
-                    var outcome = converter.Convert(request with { Transform = transform }, pixels);
-                    SendOutcome(channel, received.Sequence, outcome);
-                    isLarge |= ConverterMemory.IsLarge(request, outcome.Image);
-                }
+                ConverterMemory.Trim();
+                trimmedAt = Environment.CpuUsage.TotalTime;
             }
-            if (isLarge) ConverterMemory.Trim();
-            // Release memory only when idle, because reacquiring the pages from the operating system takes as long as
-            // decoding an AVIF.
-            if (!StandardInput.WaitForInput(IdleBeforeTrim)) ConverterMemory.Release();
+            if (!StandardInput.WaitForInput(IdleBeforeRelease)) ConverterMemory.Release();
         }
     }
 
-    private static void SendOutcome(FrameChannel channel, ulong sequence, ConversionOutcome outcome)
+    // Returns the exit code if there is no further request. The source image is garbage once this method returns.
+    private static int? AnswerNext(
+        FrameChannel channel, Converter converter, KernelSettings settings, Action<ReadOnlyMemory<byte>>? onImage)
     {
-        if (outcome.Image is { } image) channel.SendImage(sequence, image);
-        else channel.SendFailure(sequence, outcome.Failure!.Value, outcome.Reason);
+        var received = channel.Receive(settings.Limits.BytesMax);
+        if (received.Request is not { } request) return received.Closed ? 0 : KernelHost.ExitProtocol;
+        HelperThreads.Available = received.IdleProcessors;
+        using var pixels = request.Further.Count > 0 ? new DecodeCache() : null;
+        foreach (var transform in request.Further.Prepend(request.Transform))
+        {
+            ResourceLimits.AllowCpuSeconds(settings.CpuSecondsMax);
+            onImage?.Invoke(request.Source);
+            var outcome = converter.Convert(request with { Transform = transform }, pixels);
+            if (outcome.Image is { } image) channel.SendImage(received.Sequence, image);
+            else channel.SendFailure(received.Sequence, outcome.Failure!.Value, outcome.Reason);
+        }
+        return null;
     }
 }

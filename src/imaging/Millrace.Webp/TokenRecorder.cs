@@ -10,7 +10,7 @@ namespace Millrace.Webp;
 /// Records the binary decisions of all coefficients. The frame's probabilities are derived from the record, so the
 /// image is analyzed only once. If the record fills up, they are derived from the decisions so far.
 /// </summary>
-internal sealed class TokenRecorder(int columns, int rows) : IDisposable
+internal sealed class TokenRecorder(int columns, int rows, Func<int, IMemoryOwner<ushort>> rent) : IDisposable
 {
     public const int Contexts = 4 * Bands * 3;
 
@@ -35,8 +35,8 @@ internal sealed class TokenRecorder(int columns, int rows) : IDisposable
     private readonly byte[] _left = new byte[Flags];
 
     // Each decision is twice its slot among all contexts, plus its bit.
-    private readonly ushort[] _decisions =
-        ArrayPool<ushort>.Shared.Rent((int)Math.Min(DecisionsMax, (long)columns * rows * MacroblockDecisionsMax));
+    private readonly IMemoryOwner<ushort> _buffer =
+        rent((int)Math.Min(DecisionsMax, (long)columns * rows * MacroblockDecisionsMax));
 
     private (byte[] Probabilities, BoolEncoder Writer)? _output;
     private int _count;
@@ -58,7 +58,7 @@ internal sealed class TokenRecorder(int columns, int rows) : IDisposable
             Array.Clear(left, 0, cleared);
             return true;
         }
-        if (_count + MacroblockDecisionsMax > _decisions.Length) Flush();
+        if (_count + MacroblockDecisionsMax > _buffer.Memory.Length) Flush();
         if (!y2.IsEmpty) AddBlocks(BlockType.Y2, y2, above.Span.Slice(Y2Flag, 1), left.AsSpan(Y2Flag, 1));
         AddBlocks(y2.IsEmpty ? BlockType.Luma : BlockType.LumaAc, luma, above.Span[..4], left.AsSpan(0, 4));
         AddBlocks(BlockType.Chroma, chroma.AsSpan(0, 4), above.Span[4..6], left.AsSpan(4, 2));
@@ -69,14 +69,14 @@ internal sealed class TokenRecorder(int columns, int rows) : IDisposable
     /// <summary>Encodes the recorded decisions. Returns their probabilities, and the partition so far.</summary>
     public (byte[] Probabilities, BoolEncoder Writer) Flush()
     {
-        var decisions = _decisions.AsSpan(0, _count);
+        var decisions = _buffer.Memory.Span[.._count];
         var output = _output ??= (FirstPartition.ChooseProbabilities(decisions), new(_count / 8));
         output.Writer.Write(decisions, output.Probabilities);
         _count = 0;
         return output;
     }
 
-    public void Dispose() => ArrayPool<ushort>.Shared.Return(_decisions);
+    public void Dispose() => _buffer.Dispose();
 
     private static bool IsEmpty(ReadOnlySpan<Levels> blocks) =>
         !MemoryMarshal.Cast<Levels, long>(blocks).ContainsAnyExcept(0);
@@ -84,13 +84,14 @@ internal sealed class TokenRecorder(int columns, int rows) : IDisposable
     private void AddBlocks(BlockType type, ReadOnlySpan<Levels> blocks, Span<byte> above, Span<byte> left)
     {
         var (first, next) = (type == BlockType.LumaAc ? 1 : 0, 0);
+        var decisions = _buffer.Memory.Span;
         foreach (ref var leftFlag in left)
         {
             foreach (ref var aboveFlag in above)
             {
                 var end = 32 - BitOperations.LeadingZeroCount(blocks[next].NonZero);
                 var levels = MemoryMarshal.Cast<Levels, short>(blocks.Slice(next++, 1));
-                AddBlock((int)type * Bands * 3, leftFlag + aboveFlag, levels[..end], first);
+                AddBlock(decisions, (int)type * Bands * 3, leftFlag + aboveFlag, levels[..end], first);
                 leftFlag = aboveFlag = end > 0 ? (byte)1 : (byte)0;
             }
         }
@@ -98,10 +99,10 @@ internal sealed class TokenRecorder(int columns, int rows) : IDisposable
 
     // Levels are unpredictable, so each is recorded by copying a template instead of by walking the tree.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void AddBlock(int firstContext, int context, ReadOnlySpan<short> levels, int position)
+    private void AddBlock(
+        Span<ushort> decisions, int firstContext, int context, ReadOnlySpan<short> levels, int position)
     {
         var (templates, count, afterZero) = (Templates, _count, 0);
-        var decisions = _decisions.AsSpan();
         for (; position < levels.Length; position++)
         {
             int level = levels[position];

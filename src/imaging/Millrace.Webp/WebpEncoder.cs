@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 
 namespace Millrace.Webp;
@@ -17,15 +18,18 @@ public static class WebpEncoder
 
     /// <summary>Encodes an image whose chroma planes have half the width and height.</summary>
     /// <param name="quality">The quality from 1 to 100. Equal values give files of about libwebp's size.</param>
+    /// <param name="rent">Provides a temporary buffer with the given number of elements.</param>
     /// <returns>The file, or null if its prediction modes exceed the limit of the format.</returns>
-    public static byte[]? Encode(SamplePlane y, SamplePlane cb, SamplePlane cr, int width, int height, int quality)
+    public static byte[]? Encode(
+        SamplePlane y, SamplePlane cb, SamplePlane cr, int width, int height, int quality,
+        Func<int, IMemoryOwner<ushort>> rent)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Math.Max(width, height), SideMax);
         var (columns, rows) = ((width + 15) / 16, (height + 15) / 16);
         var map = new SegmentMap(y, columns, rows, GetStep(quality));
         var frame = new FrameModes(columns, rows);
         var encoder = new MacroblockEncoder(y, cb, cr, frame);
-        using var tokens = new TokenRecorder(columns, rows);
+        using var tokens = new TokenRecorder(columns, rows, rent);
         for (var at = 0; at < map.Indices.Length; at++)
             encoder.Encode(at % columns, at / columns, map.Segments[map.Indices[at]], tokens);
         var (probabilities, coefficients) = tokens.Flush();

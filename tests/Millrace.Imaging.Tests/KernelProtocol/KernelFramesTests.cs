@@ -24,8 +24,9 @@ public sealed class KernelFramesTests
     [Fact]
     public void Request_WhenValid_RoundTrips() => Gen.Select(
         Gen.ULong, Gen.Int[0, KernelFrames.TextBytesMax], Gen.Int[0, (int)BodyMax], Gen.Int[0, (int)BodyMax],
-        Gen.Enum<KernelOperation>(),
-        (sequence, text, source, mark, operation) => new KernelRequestHeader(sequence, text, source, mark, operation))
+        Gen.Enum<KernelOperation>(), Gen.Int[0, 1024],
+        (sequence, text, source, mark, operation, idle) =>
+            new KernelRequestHeader(sequence, text, source, mark, operation) { IdleProcessors = idle })
         .Sample(header =>
         {
             var bytes = new byte[KernelFrames.RequestHeaderBytes];

@@ -10,6 +10,7 @@ internal static class ResizerExtensions
         false)
     {
         using var planes = jpeg.Resize(new(plan, place, halvesColors ? 2 : 1));
-        return planes?.ToPixels();
+        using var pixels = planes?.ToPixels();
+        return pixels?.Span.ToArray();
     }
 }

@@ -44,7 +44,8 @@ public sealed class JpegResizerTests
         if (picture is null) return false;
         var (width, height) = (picture.Width, picture.Height);
         using var planes = picture.Resize(new(new(width, height, width, height, width, height), (0, 0), 1));
-        var pixels = planes?.ToPixels();
+        using var buffer = planes?.ToPixels();
+        var pixels = buffer?.Span.ToArray();
         Assert.True(pixels is not null || !mustDecode, "The fast path could not decode the file.");
         if (pixels is null) return false;
 

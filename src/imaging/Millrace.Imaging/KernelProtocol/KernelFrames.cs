@@ -41,6 +41,9 @@ public static class KernelFrames
 public readonly record struct KernelRequestHeader(
     ulong Sequence, int TextBytes, int SourceBytes, int WatermarkBytes, KernelOperation Operation)
 {
+    /// <summary>The number of processors that other kernels leave unused, on which tiles can be decoded.</summary>
+    public int IdleProcessors { get; init; }
+
     /// <summary>Writes <see cref="KernelFrames.RequestHeaderBytes"/> bytes.</summary>
     public void Write(Span<byte> target)
     {
@@ -51,6 +54,7 @@ public readonly record struct KernelRequestHeader(
         BinaryPrimitives.WriteInt32LittleEndian(target[16..], SourceBytes);
         BinaryPrimitives.WriteInt32LittleEndian(target[20..], WatermarkBytes);
         BinaryPrimitives.WriteInt32LittleEndian(target[24..], (int)Operation);
+        BinaryPrimitives.WriteInt32LittleEndian(target[28..], IdleProcessors);
     }
 
     /// <summary>Parses a header. Returns null if the magic number, the operation or a length is invalid.</summary>
@@ -64,8 +68,11 @@ public readonly record struct KernelRequestHeader(
             BinaryPrimitives.ReadInt32LittleEndian(source[4..]),
             BinaryPrimitives.ReadInt32LittleEndian(source[16..]),
             BinaryPrimitives.ReadInt32LittleEndian(source[20..]),
-            (KernelOperation)BinaryPrimitives.ReadInt32LittleEndian(source[24..]));
-        var sound = Enum.IsDefined(header.Operation)
+            (KernelOperation)BinaryPrimitives.ReadInt32LittleEndian(source[24..]))
+        {
+            IdleProcessors = BinaryPrimitives.ReadInt32LittleEndian(source[28..]),
+        };
+        var sound = Enum.IsDefined(header.Operation) && header.IdleProcessors >= 0
             && header.TextBytes is >= 0 and <= KernelFrames.TextBytesMax
             && header.SourceBytes >= 0 && header.SourceBytes <= bodyBytesMax
             && header.WatermarkBytes >= 0 && header.WatermarkBytes <= bodyBytesMax;

@@ -1,8 +1,8 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Jpeg.Codec;
 
@@ -42,7 +42,7 @@ internal sealed class BlockTokens : IDisposable
     // The additional bits and the size of each value, as parts of a token.
     private static readonly int[] Values = [.. Enumerable.Range(-ValueMax, 2 * ValueMax).Select(EncodeValue)];
 
-    private readonly int[] _tokens;
+    private readonly PooledBuffer<int> _tokens;
     private readonly bool _isOptimized;
     private readonly List<byte[]> _parts = [];
     private PerSymbol<int> _frequencies;
@@ -59,7 +59,7 @@ internal sealed class BlockTokens : IDisposable
     /// <param name="isOptimized">Whether to compute optimal Huffman tables instead of using the standard ones.</param>
     public BlockTokens(int blocks, bool isOptimized)
     {
-        _tokens = ArrayPool<int>.Shared.Rent((int)Math.Min(TokensMax, (blocks + 2L) * BlockTokensMax));
+        _tokens = new((int)Math.Min(TokensMax, (blocks + 2L) * BlockTokensMax));
         _isOptimized = isOptimized;
     }
 
@@ -70,8 +70,8 @@ internal sealed class BlockTokens : IDisposable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AddDc(bool isColor, int difference)
     {
-        if (_count > _tokens.Length - BlockTokensMax) Flush(isLast: false);
-        _tokens[_count++] = Count((GetTable(isColor, isAc: false) * Symbols) | Values[difference + ValueMax]);
+        if (_count > _tokens.Span.Length - BlockTokensMax) Flush(isLast: false);
+        _tokens.Span[_count++] = Count((GetTable(isColor, isAc: false) * Symbols) | Values[difference + ValueMax]);
     }
 
     /// <summary>Adds the AC coefficients of a block to a sequential scan, after <see cref="AddDc"/>.</summary>
@@ -81,7 +81,7 @@ internal sealed class BlockTokens : IDisposable
     {
         var table = GetTable(isColor, isAc: true) * Symbols;
         if (AddCoefficients(table, coefficients, nonZero, before: 0) < Component.BlockSize - 1)
-            _tokens[_count++] = Count(table);
+            _tokens.Span[_count++] = Count(table);
     }
 
     /// <summary>Adds a band of a block to a progressive scan. Call <see cref="EndRun"/> after the last block.</summary>
@@ -97,10 +97,10 @@ internal sealed class BlockTokens : IDisposable
     /// <summary>Adds one symbol for all pending EOBs of a progressive scan (T.81 G.1.2.2).</summary>
     public void EndRun(bool isColor)
     {
-        if (_count > _tokens.Length - BlockTokensMax) Flush(isLast: false);
+        if (_count > _tokens.Span.Length - BlockTokensMax) Flush(isLast: false);
         if (_endRun == 0) return;
         var size = int.Log2(_endRun);
-        _tokens[_count++] = Count((GetTable(isColor, isAc: true) * Symbols) | (size << 4))
+        _tokens.Span[_count++] = Count((GetTable(isColor, isAc: true) * Symbols) | (size << 4))
             | ((_endRun - (1 << size)) << ValueAt);
         _endRun = 0;
     }
@@ -112,7 +112,7 @@ internal sealed class BlockTokens : IDisposable
         return _parts;
     }
 
-    public void Dispose() => ArrayPool<int>.Shared.Return(_tokens);
+    public void Dispose() => _tokens.Dispose();
 
     private static int GetTable(bool isColor, bool isAc) => (isColor ? 2 : 0) + (isAc ? 1 : 0);
 
@@ -137,7 +137,8 @@ internal sealed class BlockTokens : IDisposable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int AddCoefficients(int table, ReadOnlySpan<short> coefficients, ulong nonZero, int before)
     {
-        var (tokens, count, places, values) = (_tokens, _count, BlockQuantizer.CoefficientIndices, Values);
+        var tokens = _tokens.Span;
+        var (count, places, values) = (_count, BlockQuantizer.CoefficientIndices, Values);
         for (; nonZero != 0; nonZero &= nonZero - 1)
         {
             var at = BitOperations.TrailingZeroCount(nonZero);
@@ -161,8 +162,8 @@ internal sealed class BlockTokens : IDisposable
     private void Flush(bool isLast)
     {
         for (var table = 0; _parts.Count == 0 && table < Tables; table++) ChooseCodes(table, isLast);
-        var bytes = MemoryMarshal.AsBytes(_tokens.AsSpan());
-        var length = Encode(_tokens.AsSpan(FirstToken.._count), bytes);
+        var bytes = MemoryMarshal.AsBytes(_tokens.Span);
+        var length = Encode(_tokens.Span[FirstToken.._count], bytes);
         // The last byte is padded with 1 bits.
         if (isLast && _pending.Count > 0)
             bytes[length++] = (byte)(((int)_pending.Bits << (8 - _pending.Count)) | (0xFF >> _pending.Count));

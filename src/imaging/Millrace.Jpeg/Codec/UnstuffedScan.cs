@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Jpeg.Codec;
 
@@ -21,13 +21,13 @@ internal sealed class UnstuffedScan : IDisposable
     /// </summary>
     private const int Padding = (McuBlocksMax * BlockGroup.Length * 4) + UnstuffedBitReader.PaddingBytes;
 
-    private readonly byte[] _bytes;
+    private readonly PooledBuffer<byte> _bytes;
     private readonly List<int> _ends = [];
     private int _length;
 
-    private UnstuffedScan(int lengthMax) => _bytes = ArrayPool<byte>.Shared.Rent(lengthMax + Padding);
+    private UnstuffedScan(int lengthMax) => _bytes = new(lengthMax + Padding);
 
-    public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, _length + Padding);
+    public ReadOnlySpan<byte> Bytes => _bytes.Span[..(_length + Padding)];
 
     /// <summary>The end offset of each restart interval, which is also the start of the next one.</summary>
     public IReadOnlyList<int> Ends => _ends;
@@ -43,7 +43,7 @@ internal sealed class UnstuffedScan : IDisposable
         return null;
     }
 
-    public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
+    public void Dispose() => _bytes.Dispose();
 
     private bool TryUnstuff(ReadOnlySpan<byte> coded, bool restarts)
     {
@@ -59,7 +59,7 @@ internal sealed class UnstuffedScan : IDisposable
             if (marker == EndOfImage) break;
             if (!restarts || marker != FirstRestart + ((_ends.Count - 1) % Restarts)) return false;
         }
-        _bytes.AsSpan(_length, Padding).Clear();
+        _bytes.Span.Slice(_length, Padding).Clear();
         return true;
     }
 
@@ -68,7 +68,7 @@ internal sealed class UnstuffedScan : IDisposable
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int AppendUntilEscape(ReadOnlySpan<byte> coded)
     {
-        var target = _bytes.AsSpan(_length);
+        var target = _bytes.Span[_length..];
         var at = 0;
         for (; at + Vector256<byte>.Count <= coded.Length; at += Vector256<byte>.Count)
         {

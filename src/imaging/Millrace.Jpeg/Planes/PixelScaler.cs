@@ -1,8 +1,8 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Jpeg.Planes;
 
@@ -34,7 +34,8 @@ public sealed class PixelScaler : IDisposable
     private readonly int _pixelBytes;
     private readonly int _stride;
     private readonly int _ringRows;
-    private readonly byte[] _ring;
+    private readonly PooledBuffer<byte> _ring;
+    private readonly PooledBuffer<byte> _pixels;
     private readonly RunBuffer _tile;
     private readonly RunBuffer _band;
     private int _rowsIn;
@@ -45,13 +46,13 @@ public sealed class PixelScaler : IDisposable
         var padded = (width + TileWidth - 1) / TileWidth * TileWidth;
         (_across, _down, _pixelBytes, _stride) = (across, down, pixelBytes, padded * pixelBytes);
         _ringRows = Enumerable.Range(0, down.Length).Max(y => down.End(y) - down.First(y / BandRows * BandRows));
-        _ring = ArrayPool<byte>.Shared.Rent(_ringRows * _stride);
+        _ring = new(_ringRows * _stride);
         (_tile, _band) = (new RunBuffer(_ringRows * pixelBytes), new RunBuffer(padded));
-        Pixels = GC.AllocateUninitializedArray<byte>(across.Length * down.Length * pixelBytes);
+        _pixels = new(across.Length * down.Length * pixelBytes);
     }
 
     /// <summary>The result in row-major order. It is complete after the last row has been added.</summary>
-    public byte[] Pixels { get; }
+    public ReadOnlyMemory<byte> Pixels => _pixels.Memory;
 
     /// <summary>Returns null if the image would be enlarged, or if the buffers would need too much memory.</summary>
     /// <param name="pixelBytes">3 or 4.</param>
@@ -75,7 +76,7 @@ public sealed class PixelScaler : IDisposable
     /// <summary>Adds the next row, and computes every band whose input is complete.</summary>
     public void AddRow(ReadOnlySpan<byte> pixels)
     {
-        pixels.CopyTo(_ring.AsSpan(_rowsIn++ % _ringRows * _stride));
+        pixels.CopyTo(_ring.Span[(_rowsIn++ % _ringRows * _stride)..]);
         while (Math.Min(BandRows, _down.Length - _rowsOut) is > 0 and var rows
             && _down.End(_rowsOut + rows - 1) <= _rowsIn)
         {
@@ -87,7 +88,8 @@ public sealed class PixelScaler : IDisposable
 
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_ring);
+        _ring.Dispose();
+        _pixels.Dispose();
         _tile.Dispose();
         _band.Dispose();
     }
@@ -106,7 +108,7 @@ public sealed class PixelScaler : IDisposable
         for (var y = first; y < end; y++, from += _stride)
         {
             if (from >= ringBytes) from -= ringBytes;
-            foreach (var eight in MemoryMarshal.Cast<byte, ulong>(_ring.AsSpan(from, tileBytes)))
+            foreach (var eight in MemoryMarshal.Cast<byte, ulong>(_ring.Span.Slice(from, tileBytes)))
             {
                 var values = Packing.ToFloats(eight);
                 tile[to++] = hasAlpha ? Premultiply(values) : values;
@@ -143,7 +145,7 @@ public sealed class PixelScaler : IDisposable
     {
         var (rowBytes, step) = (_across.Length * _pixelBytes, _pixelBytes);
         var band = _band.Runs;
-        var target = Pixels.AsSpan(_rowsOut * rowBytes);
+        var target = _pixels.Span[(_rowsOut * rowBytes)..];
         FloatRun sums = default;
         var column = MemoryMarshal.Cast<Vector256<float>, Vector128<float>>((Span<Vector256<float>>)sums);
         for (var x = 0; x < _across.Length; x++)

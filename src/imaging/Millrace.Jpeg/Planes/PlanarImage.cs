@@ -1,4 +1,4 @@
-using System.Buffers;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Jpeg.Planes;
 
@@ -21,10 +21,10 @@ public sealed class PlanarImage(Plane[] planes, int sampling) : IDisposable
     public bool IsGray => planes.Length == 1;
 
     /// <summary>Returns the pixels in row-major order, with three bytes per pixel, or one for grayscale.</summary>
-    public byte[] ToPixels()
+    public PooledBuffer<byte> ToPixels()
     {
-        var pixels = GC.AllocateUninitializedArray<byte>(Width * Height * planes.Length);
-        RgbPixels.FromPlanes(planes, 0, pixels);
+        var pixels = new PooledBuffer<byte>(Width * Height * planes.Length);
+        RgbPixels.FromPlanes(planes, 0, pixels.Span);
         return pixels;
     }
 
@@ -33,15 +33,14 @@ public sealed class PlanarImage(Plane[] planes, int sampling) : IDisposable
     public void ChangePixels(Action<Span<byte>> change)
     {
         var rowBytes = Width * planes.Length;
-        var buffer = ArrayPool<byte>.Shared.Rent(BandRows * rowBytes);
+        using var buffer = new PooledBuffer<byte>(BandRows * rowBytes);
         for (var top = 0; top < Height; top += BandRows)
         {
-            var band = buffer.AsSpan(0, Math.Min(BandRows, Height - top) * rowBytes);
+            var band = buffer.Span[..(Math.Min(BandRows, Height - top) * rowBytes)];
             RgbPixels.FromPlanes(planes, top, band);
             change(band);
             PlaneBuilder.Write(this, top, band, planes.Length);
         }
-        ArrayPool<byte>.Shared.Return(buffer);
     }
 
     public void Dispose()

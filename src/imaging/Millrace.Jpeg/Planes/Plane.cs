@@ -1,4 +1,4 @@
-using System.Buffers;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Jpeg.Planes;
 
@@ -7,10 +7,7 @@ namespace Millrace.Jpeg.Planes;
 /// </summary>
 public sealed class Plane(int width, int height) : IDisposable
 {
-    // The pool would keep a larger array while the kernel is idle.
-    private const int PooledBytesMax = 16 << 20;
-
-    private readonly byte[] _samples = Allocate(checked(Padded(width) * Padded(height)));
+    private readonly PooledBuffer<byte> _samples = new(checked(Padded(width) * Padded(height)));
 
     public int Width => width;
 
@@ -19,13 +16,13 @@ public sealed class Plane(int width, int height) : IDisposable
     public int Stride { get; } = Padded(width);
 
     /// <summary>All rows, including their padding.</summary>
-    public ReadOnlyMemory<byte> Samples => _samples;
+    public ReadOnlyMemory<byte> Samples => _samples.Memory;
 
     /// <summary>Returns a row without its padding.</summary>
-    public Span<byte> Row(int y) => _samples.AsSpan(y * Stride, Width);
+    public Span<byte> Row(int y) => _samples.Span.Slice(y * Stride, Width);
 
     /// <summary>Returns the buffer from the start of a row to the end.</summary>
-    public Span<byte> RowAt(int y) => _samples.AsSpan(y * Stride);
+    public Span<byte> RowAt(int y) => _samples.Span[(y * Stride)..];
 
     /// <summary>Fills the padding by replicating the last column and the last row.</summary>
     public void RepeatEdges()
@@ -34,13 +31,7 @@ public sealed class Plane(int width, int height) : IDisposable
         for (var y = Height; y < Padded(Height); y++) RowAt(Height - 1)[..Stride].CopyTo(RowAt(y));
     }
 
-    public void Dispose()
-    {
-        if (_samples.Length <= PooledBytesMax) ArrayPool<byte>.Shared.Return(_samples);
-    }
-
-    private static byte[] Allocate(int bytes) =>
-        bytes <= PooledBytesMax ? ArrayPool<byte>.Shared.Rent(bytes) : GC.AllocateUninitializedArray<byte>(bytes);
+    public void Dispose() => _samples.Dispose();
 
     private static int Padded(int length) => (length + FloatRun.Length - 1) & -FloatRun.Length;
 }

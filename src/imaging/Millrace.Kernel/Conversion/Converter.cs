@@ -55,8 +55,8 @@ internal sealed class Converter
             var (prepared, warnings, isIncomplete) = SvgRequests.Prepare(request, header, _limits);
             var outcome = header.Format.IsVideo()
                 ? VideoRequests.Convert(
-                    prepared, header, new(_limits, VideoTime), (frame, png) => ConvertPrepared(frame, png, null))
-                : ConvertPrepared(prepared, header, pixels);
+                    prepared, header, new(_limits, VideoTime), (still, frame) => ConvertPrepared(still, frame, null))
+                : ConvertPrepared(prepared, new(GetArray(prepared.Source), header), pixels);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= warnings;
             image.IsDamaged |= lacksArtwork || isIncomplete;
@@ -72,16 +72,18 @@ internal sealed class Converter
         }
     }
 
-    private ConversionOutcome ConvertPrepared(ConversionRequest request, ImageHeader header, DecodeCache? pixels)
+    private ConversionOutcome ConvertPrepared(ConversionRequest request, SourceFile file, DecodeCache? pixels)
     {
-        var outcome = Convert(request, header, pixels, keepsDamaged: false);
+        var outcome = Convert(request, file, pixels, keepsDamaged: false);
         if (outcome.Failure is ConversionFailure.Damaged or ConversionFailure.WatermarkUnreadable
             && Repair(request) is { } repaired)
         {
-            outcome = Convert(repaired, header, pixels: null, keepsDamaged: false);
+            using var source =
+                file.Pixels is null ? new(GetArray(repaired.Source), file.Header) : file.Share(file.Header);
+            outcome = Convert(repaired, source, pixels: null, keepsDamaged: false);
         }
         return request.Transform.KeepsDamaged && outcome.Failure == ConversionFailure.Damaged
-            ? Convert(request, header, pixels: null, keepsDamaged: true)
+            ? Convert(request, file, pixels: null, keepsDamaged: true)
             : outcome;
     }
 
@@ -101,15 +103,15 @@ internal sealed class Converter
             : null;
 
     private ConversionOutcome Convert(
-        ConversionRequest request, ImageHeader header, DecodeCache? pixels, bool keepsDamaged)
+        ConversionRequest request, SourceFile file, DecodeCache? pixels, bool keepsDamaged)
     {
+        var header = file.Header;
         try
         {
-            var bytes = GetArray(request.Source);
-            using var source = new SourceScaler(bytes, header, _limits, pixels, keepsDamaged);
+            using var source = new SourceScaler(file, _limits, pixels, keepsDamaged);
             return request.Operation == KernelOperation.Inspect
                 ? CheckPage(request.Workload, header)
-                    ?? ImageInspector.Inspect(bytes, header, request.Info, source.CreatePreview)
+                    ?? ImageInspector.Inspect(file, request.Info, source.CreatePreview)
                 : CheckTransform(request.Transform, header) ?? RunPipeline(request, source, keepsDamaged);
         }
         catch (ImageDecodeException exception)
@@ -162,7 +164,7 @@ internal sealed class Converter
         var made = gain?.Encode(picture, transform, facts)
             ?? Encoder.Encode(picture, transform, facts with { Format = format });
         source.Verify();
-        if (!keepsDamaged) made = SourceReuse.Choose(made, picture, request, facts.Source);
+        if (source.IsCompleteFile) made = SourceReuse.Choose(made, picture, request, facts.Source);
         var image = new ConvertedImage(
             made.Bytes, made.Format, picture.Width, picture.Height, picture.Frames, facts.Source, release: null)
         {

@@ -1,4 +1,3 @@
-using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Routes;
 using Millrace.Imaging.Transforms;
@@ -33,9 +32,6 @@ internal static class ConverterMemory
 
     // Bytes per pixel for a decoder outside libvips: its own pixel buffer plus the copy that is passed to libvips.
     private const int Foreign = 12;
-
-    private const int TrimThresholdBytes = 8 * 1024 * 1024;
-    private const int TrimThresholdPixels = 8_000_000;
 
     /// <summary>Estimates the bytes needed by a raster decoder outside libvips, or returns 0 for libvips.</summary>
     public static long EstimateDecoder(ImageHeader header) =>
@@ -101,12 +97,6 @@ internal static class ConverterMemory
             (ImageFormat.Bmp, _) => Bmp,
             _ => Result,
         };
-
-    /// <summary>
-    /// Returns whether a conversion was large enough that the heap should be trimmed before the next one.
-    /// </summary>
-    public static bool IsLarge(ConversionRequest request, ConvertedImage? result) =>
-        request.Source.Length >= TrimThresholdBytes || result?.Source.PixelsPerFrame >= TrimThresholdPixels;
 
     /// <summary>
     /// Returns free native heap pages to the operating system. Otherwise, a kernel's memory use would remain at its

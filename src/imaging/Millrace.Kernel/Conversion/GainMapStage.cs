@@ -43,9 +43,8 @@ internal sealed class GainMapStage(WorkingImage map, GainCoding coding, double d
         try
         {
             var orientation = transform.AutoOrient ? facts.Source.Shape?.Orientation : null;
-            return GainMapReader.Read(source, facts.Source) is { } found
-                ? Decode(found, picture, orientation ?? ImageShape.Upright, limits)
-                : null;
+            using var found = GainMapReader.Read(source, facts.Source);
+            return found is null ? null : Decode(found, picture, orientation ?? ImageShape.Upright, limits);
         }
         catch (VipsException)
         {
@@ -93,17 +92,14 @@ internal sealed class GainMapStage(WorkingImage map, GainCoding coding, double d
 
     private static GainMapStage? Decode(GainMapFile found, WorkingImage picture, int orientation, ImageLimits limits)
     {
-        if (SourceCheck.Check(found.File, 1, limits with { BytesMax = long.MaxValue }) is not
-            { Failure: null, Header: { Format: ImageFormat.Jpeg or ImageFormat.Png } header })
-        {
-            return null;
-        }
+        var header = found.File.Header;
+        if (SourceCheck.Check(header, framesUsedMax: 1, limits).Failure is not null) return null;
         var (width, height) = new ImageShape(header.Width, header.Height, orientation).GetUprightSize();
         var aspect = (double)width * picture.SourceSize.Height / height / picture.SourceSize.Width;
         if (Math.Abs(aspect - 1) > AspectErrorMax) return null;
         var matrix = picture.FromFractions;
         var (across, down) = (double.Hypot(matrix.M11, matrix.M12), double.Hypot(matrix.M21, matrix.M22));
-        using var scaler = new SourceScaler(found.File, header, limits, pixels: null, keepsDamaged: false);
+        using var scaler = new SourceScaler(found.File, limits, pixels: null, keepsDamaged: false);
         using var reduced = scaler.CreatePreview(Orientations.ToTransform(orientation) with
         {
             Width = (int)Math.Ceiling(across),

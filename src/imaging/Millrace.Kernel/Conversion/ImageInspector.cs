@@ -32,35 +32,35 @@ internal static class ImageInspector
     public static InfoRequest FullRequest { get; } = new(AllParts, 8, 4, 3);
 
     /// <summary>Returns the requested metadata as JSON.</summary>
-    /// <param name="bytes">The encoded image.</param>
     /// <param name="decode">Decodes and scales the image.</param>
     /// <exception cref="VipsException">The image is damaged.</exception>
-    public static ConversionOutcome Inspect(
-        byte[] bytes, ImageHeader header, InfoRequest request, Func<Transform, WorkingImage> decode)
+    public static ConversionOutcome Inspect(SourceFile file, InfoRequest request, Func<Transform, WorkingImage> decode)
     {
+        var (bytes, header) = (file.Bytes, file.Header);
         var found = header.Format.IsVector()
             ? InspectVector(bytes, header, request)
-            : InspectRaster(bytes, header, request);
+            : InspectRaster(file, request);
         if (request.Parts.HasFlag(InfoParts.Faces))
             found = found with { Faces = FaceSearch.FindAll(new() { Page = request.Page }, header, decode) };
         return ConversionOutcome.From(ConvertedImage.FromMetadata(found, header), default);
     }
 
-    private static ImageMetadata InspectRaster(byte[] bytes, ImageHeader header, InfoRequest request)
+    private static ImageMetadata InspectRaster(SourceFile file, InfoRequest request)
     {
         var small = Small with { Page = request.Page, FramesMax = 1 };
-        var (readable, inner) = ExternalCodecs.Open(bytes, header, framesUsed: 1, small.GetPageRange(header));
+        using var readable = ExternalCodecs.Open(file, framesUsed: 1, small.GetPageRange(file.Header));
+        var inner = readable.Header;
         var isSelected = small.GetPageRange(inner) is not null;
         var options = isSelected ? FormattableString.Invariant($"page={request.Page}") : "";
         using var image = inner.Format is ImageFormat.Gif or ImageFormat.Tiff
-            ? SourceNormalizer.Create(readable, inner, pixels: null, small).Describe()
-            : Image.NewFromBuffer(readable, options, Enums.Access.Sequential);
+            ? SourceNormalizer.Create(readable, pixels: null, small).Describe()
+            : readable.AddPixels(Vips.Load(readable.Bytes, options, Enums.Access.Sequential));
         var found = Read(image, request);
         if (isSelected) found = found with { Width = image.Width, Height = image.Height };
         if (request.Parts.HasFlag(InfoParts.Transparency))
-            found = found with { HasTransparency = image.HasAlpha() && IsTransparent(readable, inner, small) };
+            found = found with { HasTransparency = image.HasAlpha() && IsTransparent(readable, small) };
         if (!request.NeedsPixels) return found;
-        using var source = SourceImage.Open(readable, inner, small, framesUsed: 1);
+        using var source = SourceImage.Open(readable, small, framesUsed: 1);
         using var picture = Scaler.Scale(source, small);
         found = AnalyzePixels(picture, request, found);
         source.Verify();
@@ -133,9 +133,9 @@ internal static class ImageInspector
         };
     }
 
-    private static bool IsTransparent(byte[] bytes, ImageHeader header, Transform transform)
+    private static bool IsTransparent(SourceFile file, Transform transform)
     {
-        using var source = SourceImage.Open(bytes, header, transform, framesUsed: 1);
+        using var source = SourceImage.Open(file, transform, framesUsed: 1);
         using var image = source.Read(source.Width, source.Height);
         var isTransparent = IsTransparent(image);
         source.Verify();

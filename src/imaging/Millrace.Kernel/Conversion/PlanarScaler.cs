@@ -23,11 +23,11 @@ internal static class PlanarScaler
     /// <param name="isAllowed">Returns whether the result is within the limits.</param>
     /// <returns>The image, or the reason to leave it to libvips, which reports any error.</returns>
     public static (WorkingImage? Picture, RouteReason Reason) Scale(
-        byte[] bytes, DecodeCache? shared, Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces,
+        SourceFile file, DecodeCache? shared, Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces,
         Func<IPlanarSource, ScalePlan, bool> isAllowed)
     {
         if (Route.Choose(transform, facts) is { ScalesPlanes: false } route) return (null, route.Scaling);
-        var source = Open(bytes, facts.Source, shared);
+        var source = Open(file, facts.Source, shared);
         if (source is null || source.Size != facts.Source.GetOrientedSize(autoOrient: true))
             return (null, RouteReason.SourceFile);
         if (Geometry.GetCropRegion(transform, source.Size.Width, source.Size.Height) is not { } area)
@@ -52,18 +52,22 @@ internal static class PlanarScaler
             FromSource = toScaled * Matrix3x2.CreateTranslation(-framing.Place.X, -framing.Place.Y),
             Faces = faces,
         };
-        return (Finish(picture, bytes, source, transform, facts, plan), RouteReason.None);
+        return (Finish(picture, file.Bytes, source, transform, facts, plan), RouteReason.None);
     }
 
     // Returns null if the decoder does not support the file.
-    private static IPlanarSource? Open(byte[] bytes, ImageHeader header, DecodeCache? shared) => header.Format switch
+    private static IPlanarSource? Open(SourceFile file, ImageHeader header, DecodeCache? shared)
     {
-        ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
-        ImageFormat.Png => PngSource.Open(bytes, header),
-        ImageFormat.Tiff => TiffSource.Open(bytes, header),
-        ImageFormat.Webp => WebpSource.Open(bytes, header),
-        _ => ExternalCodecs.CanRead(header.Format) ? HeifSource.Open(bytes, header) : null,
-    };
+        var bytes = file.Bytes;
+        return header.Format switch
+        {
+            ImageFormat.Jpeg => JpegSource.Open(bytes, header, shared),
+            ImageFormat.Png => PngSource.Open(bytes, header, file.Pixels),
+            ImageFormat.Tiff => TiffSource.Open(bytes, header),
+            ImageFormat.Webp => WebpSource.Open(bytes, header),
+            _ => ExternalCodecs.CanRead(header.Format) ? HeifSource.Open(bytes, header) : null,
+        };
+    }
 
     private static WorkingImage Finish(
         WorkingImage picture, byte[] bytes, IPlanarSource source, Transform transform, RouteFacts facts, ScalePlan plan)

@@ -16,14 +16,17 @@ namespace Millrace.Kernel.Conversion;
 /// <summary>Decodes and scales one source image on the route that a transform allows, within the limits.</summary>
 /// <param name="pixels">The decode cache of the source image, or null for a single result.</param>
 /// <param name="keepsDamaged">Whether to accept a partially decoded image.</param>
-internal sealed class SourceScaler(
-    byte[] bytes, ImageHeader header, ImageLimits limits, DecodeCache? pixels, bool keepsDamaged) : IDisposable
+internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCache? pixels, bool keepsDamaged)
+    : IDisposable
 {
     // libvips reads from these while the images are evaluated.
     private readonly List<IDisposable> _sources = [];
 
     /// <summary>The header with the orientation.</summary>
-    public ImageHeader Header { get; } = ShapeProbe.AddShape(header, bytes);
+    public ImageHeader Header { get; } = ShapeProbe.AddShape(file.Header, file.Bytes);
+
+    /// <summary>Whether the source must be intact, and is a file instead of pixels, such as a video frame.</summary>
+    public bool IsCompleteFile => !keepsDamaged && file.Pixels is null;
 
     /// <summary>The features of a drawing that were not rendered. Complete once the image has been evaluated.</summary>
     public ImageWarnings Warnings =>
@@ -34,12 +37,12 @@ internal sealed class SourceScaler(
 
     public DecodeCache? Cache => pixels;
 
-    public RouteFacts GetFacts(Transform transform) => new(Header, transform.GetOutputFormat(header.Format))
+    public RouteFacts GetFacts(Transform transform) => new(Header, transform.GetOutputFormat(Header.Format))
     {
-        IsGraphic = ContentHeuristics.IsGraphic(bytes.Length, header),
+        IsGraphic = file.Pixels is null && ContentHeuristics.IsGraphic(file.Bytes.Length, Header),
         Rejection = keepsDamaged ? RouteReason.SourceFile : RouteReason.None,
-        Frames = Math.Min(header.Frames, transform.GetMaxOutputFrames(header.Format)),
-        HasDecoder = OptionalCodecs.Accelerators.Any(codec => !codec.IsEncoder && codec.Format == header.Format),
+        Frames = Math.Min(Header.Frames, transform.GetMaxOutputFrames(Header.Format)),
+        HasDecoder = OptionalCodecs.Accelerators.Any(codec => !codec.IsEncoder && codec.Format == Header.Format),
         HasAvifEncoder = OptionalCodecs.IsWorking(OptionalCodec.FastAvifOutput),
         HasAvifTuning = AomEncoder.HasTuning,
         AvifQualityMax = AomEncoder.QualityMax,
@@ -49,7 +52,7 @@ internal sealed class SourceScaler(
     public WorkingImage CreatePreview(Transform transform)
     {
         var lifted = limits with { OutputSideMax = Transform.SideMax, OutputPixelsMax = long.MaxValue };
-        using var scaler = new SourceScaler(bytes, header, lifted, pixels, keepsDamaged);
+        using var scaler = new SourceScaler(file, lifted, pixels, keepsDamaged);
         var preview = scaler.Scale(transform, faces: []).Picture;
         scaler.Complete(preview);
         return preview;
@@ -60,8 +63,8 @@ internal sealed class SourceScaler(
     public (WorkingImage Picture, RouteFacts Facts) Scale(Transform transform, IReadOnlyList<FaceBox> faces)
     {
         var facts = GetFacts(transform);
-        if (header.Format.IsVector()) return (Render(transform, facts.Format, faces), facts);
-        var (planes, reason) = PlanarScaler.Scale(bytes, pixels, transform, facts, faces, IsAllowed);
+        if (Header.Format.IsVector()) return (Render(transform, facts.Format, faces), facts);
+        var (planes, reason) = PlanarScaler.Scale(file, pixels, transform, facts, faces, IsAllowed);
         return (planes ?? ScaleWithLibvips(transform, facts, faces), facts with { Rejection = reason });
 
         bool IsAllowed(IPlanarSource source, ScalePlan plan) => CheckOutputSize(
@@ -87,7 +90,8 @@ internal sealed class SourceScaler(
     private WorkingImage ScaleWithLibvips(Transform transform, RouteFacts facts, IReadOnlyList<FaceBox> faces)
     {
         Reject(CheckMemory(ConverterMemory.EstimateDecoder(Header), ConversionFailure.TooManyPixels));
-        var source = SourceImage.Open(bytes, Header, transform, facts.Frames, pixels, keepsDamaged);
+        using var shaped = file.Share(Header);
+        var source = SourceImage.Open(shaped, transform, facts.Frames, pixels, keepsDamaged);
         _sources.Add(source);
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, facts.Format, result);
         Reject(CheckSourceSize(source) ?? CheckMemory(Estimate(0), ConversionFailure.TooManyPixels));
@@ -97,7 +101,7 @@ internal sealed class SourceScaler(
 
     private WorkingImage Render(Transform transform, ImageFormat format, IReadOnlyList<FaceBox> faces)
     {
-        var source = VectorRenderer.Open(bytes, header.Format, transform.Page, transform.Pages);
+        var source = VectorRenderer.Open(file.Bytes, Header.Format, transform.Page, transform.Pages);
         _sources.Add(source);
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, format, result);
         return VectorScaler.Scale(

@@ -11,7 +11,7 @@ internal static class AnimatedAvif
 {
     /// <summary>Decodes frames to an <see cref="AnimationFile"/>.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static byte[] Decode(byte[] bytes, ImageHeader header, FrameRange frames)
+    public static SourceFile Decode(byte[] bytes, ImageHeader header, FrameRange frames)
     {
         if (!OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput))
         {

@@ -17,7 +17,7 @@ internal static class AnimatedPng
 
     /// <summary>Decodes frames to an <see cref="AnimationFile"/>.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static byte[] Decode(byte[] bytes, FrameRange frames)
+    public static SourceFile Decode(byte[] bytes, FrameRange frames)
     {
         var animation = new PngAnimationDecoder(bytes);
         var durations = new double[frames.End];

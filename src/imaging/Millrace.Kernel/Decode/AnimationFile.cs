@@ -6,7 +6,7 @@ using NetVips;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Collects the RGBA frames of an animation that libvips cannot read, and writes a file that it can.</summary>
+/// <summary>Collects the RGBA frames of an animation that libvips cannot read, in a form that it can.</summary>
 internal sealed class AnimationFile
 {
     public const int Rgba = 4;
@@ -37,7 +37,7 @@ internal sealed class AnimationFile
     public static byte[]? ReadProfile(byte[] bytes, ImageFormat format)
     {
         if (HeaderProbe.ReadColor(bytes, format) is { } coding) return IccProfileBuilder.Build(coding);
-        using var still = Image.NewFromBuffer(bytes, access: Enums.Access.Sequential);
+        using var still = Vips.Load(bytes, access: Enums.Access.Sequential);
         return still.Bands >= 3 ? Colors.GetProfile(still) : null;
     }
 
@@ -58,15 +58,16 @@ internal sealed class AnimationFile
     }
 
     /// <summary>
-    /// Returns a still image as an uncompressed PNG, and an animation as a lossless WebP, in which identical
+    /// Returns a still image as pixels, and an animation as a lossless WebP, in which identical
     /// consecutive frames are merged and their delays are added.
     /// </summary>
     /// <param name="durations">The duration of each frame, in milliseconds.</param>
     /// <param name="plays">The number of times that the animation plays, or 0 for an endless loop.</param>
-    public byte[] Write(IReadOnlyList<double> durations, int plays, byte[]? profile)
+    public SourceFile Write(IReadOnlyList<double> durations, int plays, byte[]? profile)
     {
-        if (IsStill) return PngWriter.Write(_pixels, _width, _height * _frames.Count, Rgba, profile);
-        using var image = Image.NewFromMemory(_pixels, _width, _height * _frames.Count, Rgba, Enums.BandFormat.Uchar);
+        var rows = _height * _frames.Count;
+        if (IsStill) return SourceFile.FromPixels(_pixels, _width, rows, Rgba, bits: 8, new() { Profile = profile });
+        using var image = Image.NewFromMemory(_pixels, _width, rows, Rgba, Enums.BandFormat.Uchar);
         using var animated = image.Mutate(mutable =>
         {
             mutable.Set(GValue.GIntType, "page-height", _height);
@@ -76,6 +77,6 @@ internal sealed class AnimationFile
             mutable.Set(GValue.GIntType, "loop", plays);
             if (profile is not null) mutable.Set(GValue.BlobType, "icc-profile-data", profile);
         });
-        return animated.WebpsaveBuffer(lossless: true, effort: 0);
+        return SourceFile.Probe(animated.WebpsaveBuffer(lossless: true, effort: 0));
     }
 }

@@ -8,10 +8,10 @@ internal static class BmpReader
 {
     private const int Rgba = 4;
 
-    /// <summary>Returns the JPEG or PNG file that the BMP contains, or its pixels as an uncompressed PNG.</summary>
-    public static byte[] Decode(byte[] bytes)
+    /// <summary>Returns the JPEG or PNG file that the BMP contains, or its pixels.</summary>
+    public static SourceFile Decode(byte[] bytes)
     {
-        if (HeaderProbe.GetFileInBmp(bytes) is { IsEmpty: false } file) return file.ToArray();
+        if (HeaderProbe.GetFileInBmp(bytes) is { IsEmpty: false } file) return SourceFile.Probe(file.ToArray());
         var image = BmpDecoder.Decode(bytes);
         var pixels = image.Pixels;
         // Some programs declare an alpha channel and leave it zero. Browsers show such an image as opaque.
@@ -19,7 +19,8 @@ internal static class BmpReader
         {
             for (var at = Rgba - 1; at < pixels.Length; at += Rgba) pixels[at] = byte.MaxValue;
         }
-        return PngWriter.Write(pixels, image.Width, image.Height, image.Channels, image.IccProfile);
+        return SourceFile.FromPixels(
+            pixels, image.Width, image.Height, image.Channels, bits: 8, new() { Profile = image.IccProfile });
     }
 
     /// <summary>Returns whether the alpha value of every RGBA pixel is zero.</summary>

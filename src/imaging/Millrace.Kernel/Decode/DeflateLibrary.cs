@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Millrace.Imaging.KernelProtocol;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Kernel.Decode;
 
@@ -41,13 +42,13 @@ internal static unsafe class DeflateLibrary
     {
         var bound = (delegate* unmanaged<nint, nint, nint>)Find("libdeflate_zlib_compress_bound");
         var run = (delegate* unmanaged<nint, byte*, nint, byte*, nint, nint>)Find("libdeflate_zlib_compress");
-        using var packed = new NativeBuffer((int)bound(0, data.Length));
+        using var packed = new PooledBuffer<byte>((int)bound(0, data.Length));
         var state = Check(((delegate* unmanaged<int, nint>)Find("libdeflate_alloc_compressor"))(level));
         nint length;
-        fixed (byte* input = data, output = packed.Bytes)
-            length = run(state, input, data.Length, output, packed.Bytes.Length);
+        fixed (byte* input = data, output = packed.Span)
+            length = run(state, input, data.Length, output, packed.Span.Length);
         ((delegate* unmanaged<nint, void>)Find("libdeflate_free_compressor"))(state);
-        target.Write(packed.Bytes[..(int)length]);
+        target.Write(packed.Span[..(int)length]);
     }
 
     private static nint Check(nint state) => state != 0 ? state : throw ImageDecodeException.OutOfMemory();

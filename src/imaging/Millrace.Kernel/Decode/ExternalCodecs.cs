@@ -13,7 +13,7 @@ namespace Millrace.Kernel.Decode;
 
 /// <summary>
 /// Handles the raster formats that the libvips pipeline does not load directly. Each is decoded by a separate library
-/// into an intermediate file with the same profile and metadata, so later steps need no special cases.
+/// into a <see cref="SourceFile"/> with the same profile and metadata, so later steps need no special cases.
 /// </summary>
 internal static class ExternalCodecs
 {
@@ -84,24 +84,22 @@ internal static class ExternalCodecs
         _ => true,
     };
 
-    /// <summary>Returns a file that libvips can load: either the original or an intermediate file.</summary>
+    /// <summary>Returns the image in a form that libvips can load. The caller must dispose the result.</summary>
     /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
-    /// <param name="pages">The frames that a still result uses. An intermediate file contains only these.</param>
+    /// <param name="pages">The frames that a still result uses. A decoded image contains only these.</param>
     /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
-    public static (byte[] Bytes, ImageHeader Header) Open(
-        byte[] bytes, ImageHeader header, int framesUsed, (int First, int Count)? pages = null)
+    public static SourceFile Open(SourceFile file, int framesUsed, (int First, int Count)? pages = null)
     {
+        if (file.Pixels is not null) return file.Share(file.Header);
+        var (bytes, header) = (file.Bytes, file.Header);
         if (header.Format is ImageFormat.Avif or ImageFormat.Heic) bytes = HeifRepair.Apply(bytes);
         var frames = pages is var (first, count)
             ? new FrameRange(first, count, IsStacked: true)
             : new FrameRange(0, Math.Min(header.Frames, framesUsed), IsStacked: false);
-        if (IsReadByLibvips(bytes, header.Format, frames)) return (bytes, header);
+        if (IsReadByLibvips(bytes, header.Format, frames)) return new(bytes, header);
         try
         {
-            var decoded = Decode(bytes, header, frames);
-            return HeaderProbe.Read(decoded).Value is { } inner
-                ? (decoded, inner)
-                : throw ImageDecodeException.Damaged(header.Format.Title());
+            return Decode(bytes, header, frames);
         }
         catch (Exception exception) when (exception is InvalidDataException or ArgumentException or OverflowException
             or IndexOutOfRangeException or NotSupportedException or IOException)
@@ -133,7 +131,7 @@ internal static class ExternalCodecs
         _ => format.Info().HasVipsLoader,
     };
 
-    private static byte[] Decode(byte[] bytes, ImageHeader header, FrameRange frames) => header.Format switch
+    private static SourceFile Decode(byte[] bytes, ImageHeader header, FrameRange frames) => header.Format switch
     {
         _ when header.Format.IsVideo() => throw ImageDecodeException.Unsupported("A video can only be the source."),
         _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
+using Millrace.Kernel.Pixels;
 using static Millrace.Kernel.Decode.HeifLibrary;
 
 namespace Millrace.Kernel.Decode;
@@ -19,9 +20,9 @@ internal static unsafe class HeicDecoder
     private const int Unspecified = 2;
     private const int AuxiliaryImagesMax = 32;
 
-    /// <summary>Decodes a HEIC to an uncompressed PNG.</summary>
+    /// <summary>Decodes the primary image.</summary>
     /// <param name="header">The probed header, which limits the number of pixels to decode.</param>
-    public static byte[] Decode(byte[] bytes, ImageHeader header)
+    public static SourceFile Decode(byte[] bytes, ImageHeader header)
     {
         // libheif transforms the subsampled planes, which is faster, but correct only for even dimensions. Version 1.15
         // cannot mirror more than 8 bits.
@@ -32,8 +33,8 @@ internal static unsafe class HeicDecoder
             : WithPrimary(bytes, handle => Decode(handle, bytes, header, new HeifGeometry()));
     }
 
-    /// <summary>Decodes an auxiliary image to an uncompressed PNG. Returns null if none has the given type.</summary>
-    public static byte[]? DecodeAuxiliary(byte[] bytes, ImageHeader header, string type) => WithPrimary(
+    /// <summary>Decodes an auxiliary image. Returns null if none has the given type.</summary>
+    public static SourceFile? DecodeAuxiliary(byte[] bytes, ImageHeader header, string type) => WithPrimary(
         bytes = HeifRepair.Apply(bytes), primary =>
         {
             var ids = stackalloc uint[AuxiliaryImagesMax];
@@ -69,7 +70,9 @@ internal static unsafe class HeicDecoder
         {
             try
             {
-                heif_context_set_max_decoding_threads(context, 0);
+                // The calling thread only waits for the others, and decodes the tiles itself if there are none.
+                var helpers = HelperThreads.Available;
+                heif_context_set_max_decoding_threads(context, helpers > 0 ? helpers + 1 : 0);
                 Check(heif_context_read_from_memory_without_copy(context, start, (nuint)bytes.Length, 0), bytes);
                 Check(heif_context_get_primary_image_handle(context, out handle), bytes);
                 return use(handle);
@@ -82,7 +85,7 @@ internal static unsafe class HeicDecoder
         }
     }
 
-    private static byte[] Decode(nint handle, byte[] bytes, ImageHeader header, HeifGeometry geometry)
+    private static SourceFile Decode(nint handle, byte[] bytes, ImageHeader header, HeifGeometry geometry)
     {
         var pixels = (long)heif_image_handle_get_width(handle) * heif_image_handle_get_height(handle);
         if (pixels <= 0 || pixels > header.PixelsPerFrame) throw ImageDecodeException.Damaged("HEIC");
@@ -111,26 +114,22 @@ internal static unsafe class HeicDecoder
         heif_image_get_width(image, ChannelInterleaved) == heif_image_handle_get_width(handle)
         && heif_image_get_height(image, ChannelInterleaved) == heif_image_handle_get_height(handle);
 
-    private static byte[] Write(nint handle, nint image, int channels, bool isDeep, HeifGeometry geometry)
+    private static SourceFile Write(nint handle, nint image, int channels, bool isDeep, HeifGeometry geometry)
     {
         var notes = ReadMetadata(handle, image);
         var isPremultiplied = channels == 4 && heif_image_handle_is_premultiplied_alpha(handle) != 0;
         var width = heif_image_get_width(image, ChannelInterleaved);
         var height = heif_image_get_height(image, ChannelInterleaved);
         var plane = heif_image_get_plane_readonly(image, ChannelInterleaved, out var stride);
-        var pixels = new ReadOnlySpan<byte>(plane, checked(stride * height));
+        var length = checked(stride * height);
         var grid = new PixelGrid(width, height, 0, channels * (isDeep ? 2 : 1), stride).Apply(geometry);
-        using var png = new PngWriter(grid.Width, grid.Height, channels, isDeep ? 16 : 8, notes);
         var bits = heif_image_get_bits_per_pixel_range(image, ChannelInterleaved);
-        var row = new byte[png.RowBytes];
-        for (var y = 0; y < grid.Height; y++)
+        return SourceFile.FromRows(grid.Width, grid.Height, channels, isDeep ? 16 : 8, notes, (y, row) =>
         {
-            grid.CopyRow(pixels, y, row);
+            grid.CopyRow(new(plane, length), y, row);
             if (isDeep) Widen(row, bits);
             if (isPremultiplied) Unpremultiply(row, isDeep ? 2 : 1);
-            png.Add(row);
-        }
-        return png.Finish();
+        });
     }
 
     // Scales 10-bit or 12-bit samples, which are stored in the low bits, to the full 16-bit range.

@@ -11,16 +11,15 @@ internal static class IconDecoder
     private const int FirstDepthAt = 12;
     private const int EntryBytes = 16;
 
-    /// <summary>Decodes an icon to an uncompressed PNG.</summary>
     /// <param name="header">The probed header, which has the dimensions of the largest image.</param>
-    public static byte[] Decode(byte[] bytes, ImageHeader header)
+    public static SourceFile Decode(byte[] bytes, ImageHeader header)
     {
         var info = IcoDecoder.ReadInfo(bytes);
         var largest = Enumerable.Range(0, info.Entries.Count)
             .Where(i => (info.Entries[i].Width, info.Entries[i].Height) == (header.Width, header.Height)).ToList();
         if (largest.Count == 0) throw ImageDecodeException.Damaged("ICO");
         var image = IcoDecoder.Decode(bytes, largest.MaxBy(i => GetDepth(bytes, info, i)));
-        return PngWriter.Write(image.Rgba, image.Width, image.Height, Rgba, profile: null);
+        return SourceFile.FromPixels(image.Rgba, image.Width, image.Height, Rgba, bits: 8, EmbeddedMetadata.None);
     }
 
     // Editors store the variants with few colors as 32-bit PNG too, so only the directory has their real depth. In a

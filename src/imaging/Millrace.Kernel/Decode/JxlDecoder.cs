@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats.Jxl;
+using Millrace.Jpeg.Buffers;
 using static Millrace.Kernel.Decode.JxlLibrary;
 
 namespace Millrace.Kernel.Decode;
@@ -14,17 +14,17 @@ internal sealed unsafe class JxlDecoder : IDisposable
     private readonly nint _decoder = JxlDecoderCreate(0);
     private readonly int[] _information = new int[InfoFields];
     private EmbeddedMetadata _notes = EmbeddedMetadata.None;
-    private byte* _pixels;
-    private byte* _black;
+    private PooledBuffer<byte>? _pixels;
+    private PooledBuffer<byte>? _black;
     private bool _isDeep;
 
     private int Channels => _information[ColorChannels] + (_information[AlphaBits] > 0 ? 1 : 0);
 
     private long PixelCount => (long)(uint)_information[Width] * (uint)_information[Height];
 
-    /// <summary>Decodes a JPEG XL image to an uncompressed PNG, or to a TIFF if the image is CMYK.</summary>
+    /// <summary>Decodes a JPEG XL image to pixels, or to a TIFF if the image is CMYK.</summary>
     /// <param name="pixelsMax">The maximum number of pixels to decode, regardless of what the header declares.</param>
-    public static byte[] Decode(byte[] bytes, long pixelsMax)
+    public static SourceFile Decode(byte[] bytes, long pixelsMax)
     {
         fixed (byte* start = bytes)
         {
@@ -40,11 +40,11 @@ internal sealed unsafe class JxlDecoder : IDisposable
     public void Dispose()
     {
         JxlDecoderDestroy(_decoder);
-        NativeMemory.Free(_pixels);
-        NativeMemory.Free(_black);
+        _pixels?.Dispose();
+        _black?.Dispose();
     }
 
-    private byte[] Run(byte[] bytes, long pixelsMax)
+    private SourceFile Run(byte[] bytes, long pixelsMax)
     {
         while (true)
         {
@@ -61,7 +61,7 @@ internal sealed unsafe class JxlDecoder : IDisposable
                     SetBuffers();
                     break;
                 case FullImage:
-                    return _black is null ? WritePng() : WriteTiff();
+                    return GetResult();
                 case NeedMoreInput:
                     throw ImageDecodeException.Damaged("JPEG XL");
                 default:
@@ -94,27 +94,23 @@ internal sealed unsafe class JxlDecoder : IDisposable
         _isDeep = _information[Bits] > 8 && black is null;
         var format = new PixelFormat(Channels, _isDeep);
         Check(JxlDecoderImageOutBufferSize(_decoder, format, out var size));
-        _pixels = (byte*)NativeMemory.Alloc(size);
-        Check(JxlDecoderSetImageOutBuffer(_decoder, format, _pixels, size));
+        // The buffers are native memory, so their addresses stay valid.
+        _pixels = SourceFile.CreateBuffer((long)size);
+        fixed (byte* start = _pixels.Span) Check(JxlDecoderSetImageOutBuffer(_decoder, format, start, size));
         if (black is not { } index) return;
-        _black = (byte*)NativeMemory.AllocZeroed((nuint)PixelCount);
-        Check(JxlDecoderSetExtraChannelBuffer(_decoder, format, _black, (nuint)PixelCount, index));
+        _black = SourceFile.CreateBuffer(PixelCount);
+        _black.Span.Clear();
+        fixed (byte* start = _black.Span)
+            Check(JxlDecoderSetExtraChannelBuffer(_decoder, format, start, (nuint)PixelCount, index));
     }
 
-    private byte[] WritePng()
+    private SourceFile GetResult()
     {
         var (width, height) = (_information[Width], _information[Height]);
-        using var png = new PngWriter(width, height, Channels, _isDeep ? 16 : 8, _notes);
-        for (var y = 0; y < height; y++)
-        {
-            png.Add(new ReadOnlySpan<byte>(_pixels + ((long)y * png.RowBytes), png.RowBytes));
-        }
-        return png.Finish();
+        return _black is null
+            ? SourceFile.FromPixels(_pixels!.Memory, width, height, Channels, _isDeep ? 16 : 8, _notes)
+            : SourceFile.Probe(JxlBlackChannel.ToTiff(_pixels!.Span, _black.Span, width, _notes.Profile!));
     }
-
-    private byte[] WriteTiff() => JxlBlackChannel.ToTiff(
-        new(_pixels, checked((int)(PixelCount * Channels))), new(_black, (int)PixelCount), _information[Width],
-        _notes.Profile!);
 
     private static void Check(int status)
     {

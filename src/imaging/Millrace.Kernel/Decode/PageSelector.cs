@@ -20,11 +20,11 @@ internal static class PageSelector
         if (transform.GetPageRange(header) is (_, var count))
         {
             if (header.Format == ImageFormat.Tiff && count > 1) return StackPages(source, count, options);
-            var pages = Image.NewFromBuffer(source.Bytes, $"{options}{source.GetPageOption()},n={count}");
+            var pages = Vips.Load(source.Bytes, $"{options}{source.GetPageOption()},n={count}");
             return RemoveAnimationFields(source.Apply(pages));
         }
         return transform.Thumbnail && header.Format == ImageFormat.Avif
-            ? source.Apply(Image.NewFromBuffer(source.Bytes, options + ",thumbnail=true"))
+            ? source.Apply(Vips.Load(source.Bytes, options + ",thumbnail=true"))
             : null;
     }
 
@@ -36,7 +36,7 @@ internal static class PageSelector
         {
             for (var page = 0; page < count; page++)
             {
-                var image = Image.NewFromBuffer(source.Bytes, options + source.GetPageOption(page));
+                var image = Vips.Load(source.Bytes, options + source.GetPageOption(page));
                 pages.Add(new WorkingImage(source.Apply(image, page), frames: 1));
                 // Each page can have its own profile.
                 var hasOtherColors = Colors.NeedsIccTransform(pages[^1].Image, Transform.None);

@@ -4,9 +4,7 @@ using System.IO.Hashing;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>
-/// Writes rows as a PNG. Without compression, that passes decoded pixels to libvips with their profile and metadata.
-/// </summary>
+/// <summary>Writes rows as a PNG.</summary>
 internal sealed class PngWriter : IDisposable
 {
     private const int ChunkHeader = 8;
@@ -32,11 +30,11 @@ internal sealed class PngWriter : IDisposable
         RowBytes = width * channels * (bits / 8);
         var pixels = (RowBytes + 1L) * height;
         var size = pixels + (pixels / BlockBytes * 6) + notes.Bytes + (2 * BlockBytes);
-        if (size > Array.MaxLength) throw ImageDecodeException.Unsupported("The image is too large to decode.");
+        if (size > Array.MaxLength) throw ImageDecodeException.Unsupported("The image is too large to encode.");
         // libdeflate has no strategies. Its lowest level makes a smooth photo 10% larger than a search for runs.
         var isBuffered = compression is { CompressionStrategy: ZLibCompressionStrategy.Default }
             && DeflateLibrary.Accepts(2 * pixels);
-        _file = new MemoryStream(isBuffered ? 0 : (int)(compression is null ? size : size / 2));
+        _file = new MemoryStream(isBuffered ? 0 : (int)(size / 2));
         _file.Write([0x89, .. "PNG\r\n"u8, 0x1A, (byte)'\n']);
         Span<byte> header = stackalloc byte[13];
         BinaryPrimitives.WriteInt32BigEndian(header, width);
@@ -48,20 +46,11 @@ internal sealed class PngWriter : IDisposable
         _pixelsAt = Begin("IDAT"u8);
         compression ??= new() { CompressionLevel = 0 };
         _level = compression.CompressionLevel;
-        _rows = isBuffered ? new NativeBuffer((int)pixels) : new ZLibStream(_file, compression, leaveOpen: true);
+        _rows = isBuffered ? new PooledStream((int)pixels) : new ZLibStream(_file, compression, leaveOpen: true);
     }
 
     /// <summary>The length of a row in bytes.</summary>
     public int RowBytes { get; }
-
-    /// <summary>Writes a complete image with 8-bit samples. The array may have trailing zeros.</summary>
-    public static byte[] Write(ReadOnlySpan<byte> pixels, int width, int height, int channels, byte[]? profile)
-    {
-        using var png = new PngWriter(
-            width, height, channels, 8, new EmbeddedMetadata { Profile = profile });
-        for (var y = 0; y < height; y++) png.Add(pixels.Slice(y * png.RowBytes, png.RowBytes));
-        return png.Finish();
-    }
 
     /// <summary>Appends the next row, from top to bottom.</summary>
     /// <param name="filter">The type of the filter that has been applied to the row.</param>
@@ -71,18 +60,15 @@ internal sealed class PngWriter : IDisposable
         _rows.Write(row[..RowBytes]);
     }
 
-    /// <summary>Completes the file after the last row and returns it. The array may have trailing zeros.</summary>
+    /// <summary>Completes the file after the last row and returns it.</summary>
     public byte[] Finish()
     {
-        if (_rows is NativeBuffer rows) DeflateLibrary.Compress(rows.Bytes[..(int)rows.Position], _level, _file);
+        if (_rows is PooledStream rows) DeflateLibrary.Compress(rows.Bytes[..(int)rows.Position], _level, _file);
         _rows.Dispose();
         End(_pixelsAt);
         Write("IEND"u8, []);
-        return _file.GetBuffer();
+        return _file.ToArray();
     }
-
-    /// <summary>Like <see cref="Finish"/>, but returns a copy without trailing zeros.</summary>
-    public byte[] FinishExactly() => Finish()[..(int)_file.Length];
 
     public void Dispose()
     {

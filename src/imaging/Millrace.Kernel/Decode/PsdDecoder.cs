@@ -11,8 +11,8 @@ internal static class PsdDecoder
 {
     private const int CmykChannels = 4;
 
-    /// <summary>Decodes a PSD to an uncompressed PNG, or to an 8-bit TIFF if the image is CMYK.</summary>
-    public static byte[] Decode(byte[] bytes)
+    /// <summary>Decodes a PSD to pixels, or to an 8-bit TIFF if the image is CMYK.</summary>
+    public static SourceFile Decode(byte[] bytes)
     {
         var file = new PsdFile(bytes);
         var colors = CountColorChannels(file);
@@ -33,21 +33,12 @@ internal static class PsdDecoder
             "The PSD color mode or bit depth is not supported. Save it as RGB with 8 or 16 bits per channel."),
     };
 
-    private static byte[] Write(PsdFile file, IPsdRows rows) =>
-        file.Colors == PsdColorMode.Cmyk ? WriteCmykTiff(file, rows) : WritePng(file, rows);
-
-    private static byte[] WritePng(PsdFile file, IPsdRows rows)
+    private static SourceFile Write(PsdFile file, IPsdRows rows)
     {
-        using var png = new PngWriter(
-            file.Width, file.Height, rows.Channels, Math.Max(8, file.Bits),
-            new EmbeddedMetadata { Profile = file.Profile });
-        var row = new byte[png.RowBytes];
-        for (var y = 0; y < file.Height; y++)
-        {
-            rows.Read(row);
-            png.Add(row);
-        }
-        return png.Finish();
+        if (file.Colors == PsdColorMode.Cmyk) return SourceFile.Probe(WriteCmykTiff(file, rows));
+        return SourceFile.FromRows(
+            file.Width, file.Height, rows.Channels, Math.Max(8, file.Bits), new() { Profile = file.Profile },
+            (_, row) => rows.Read(row));
     }
 
     private static byte[] WriteCmykTiff(PsdFile file, IPsdRows rows)

@@ -17,8 +17,7 @@ internal sealed class SourceImage : IDisposable
     private const string Tolerant = "fail_on=none";
     private const int FirstTransposedOrientation = 5;
 
-    // Pins the bytes, which libvips reads in place. Must not be disposed until all pixels have been read.
-    private readonly NetVips.Source _encoded;
+    private readonly SourceFile _file;
     private readonly SourceNormalizer _prepared;
     private readonly string _failOn;
     private readonly ImageHeader _header;
@@ -29,11 +28,11 @@ internal sealed class SourceImage : IDisposable
     private Image? _opened;
 
     private SourceImage(
-        NetVips.Source encoded, SourceNormalizer prepared, string failOn, ImageHeader header, Image opened,
-        double scale,
-        Transform transform, bool several, DecodeCache? pixels)
+        SourceFile file, SourceNormalizer prepared, string failOn, Image opened, double scale, Transform transform,
+        bool several, DecodeCache? pixels)
     {
-        (_encoded, _prepared, _failOn) = (encoded, prepared, failOn);
+        var header = file.Header;
+        (_file, _prepared, _failOn) = (file, prepared, failOn);
         (_header, _opened, _scale) = (header, opened, scale);
         _unread = new(header);
         Frames = several ? Math.Max(1, opened.Height / opened.PageHeight) : 1;
@@ -52,8 +51,8 @@ internal sealed class SourceImage : IDisposable
     /// <summary>The header from the header probe.</summary>
     public ImageHeader Header => _header;
 
-    /// <summary>The file that libvips reads, or null if the pixels come from the decode cache.</summary>
-    public byte[]? File => _pixels is null ? _prepared.Bytes : null;
+    /// <summary>The file that libvips reads, or null if the pixels are cached or decoded already.</summary>
+    public byte[]? File => _pixels is null && _file.Pixels is null ? _prepared.Bytes : null;
 
     /// <summary>Whether the image has an alpha channel.</summary>
     public bool HasAlpha { get; }
@@ -92,25 +91,28 @@ internal sealed class SourceImage : IDisposable
 
     private (int Width, int Height) StoredSize => Orient((Width, Height));
 
+    /// <summary>Opens an encoded image that is used once.</summary>
+    public static SourceImage Open(byte[] bytes, ImageHeader header, Transform transform, int framesUsed) =>
+        Open(new SourceFile(bytes, header), transform, framesUsed);
+
     /// <summary>Opens an image and reads its header. A progressive JPEG is first transcoded to sequential.</summary>
-    /// <param name="bytes">The encoded image. Must not be modified until the instance is disposed.</param>
+    /// <param name="source">The image. Its bytes must not be modified until the instance is disposed.</param>
     /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
     /// <param name="pixels">
     /// The decode cache shared by all results of this source image, or null for a single result.
     /// </param>
     /// <param name="keepsDamaged">Whether to accept a partially decoded image.</param>
     public static SourceImage Open(
-        byte[] bytes, ImageHeader header, Transform transform, int framesUsed, DecodeCache? pixels = null,
-        bool keepsDamaged = false)
+        SourceFile source, Transform transform, int framesUsed, DecodeCache? pixels = null, bool keepsDamaged = false)
     {
-        (bytes, header) = ExternalCodecs.Open(bytes, header, framesUsed, transform.GetPageRange(header));
+        var file = ExternalCodecs.Open(source, framesUsed, transform.GetPageRange(source.Header));
+        var header = file.Header;
         var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
         // The intermediate file of an animated PNG can have fewer frames, because identical frames are merged.
         var frames = several ? Math.Min(framesUsed, header.Frames) : 1;
         var failOn = keepsDamaged ? Tolerant : GetFailOnOption(header.Format);
         var scale = 1.0 / DecodeSize.GetShrinkFactor(header, transform);
-        var prepared = SourceNormalizer.Create(bytes, header, pixels, transform);
-        var encoded = NetVips.Source.NewFromMemory(prepared.Bytes);
+        var prepared = SourceNormalizer.Create(file, pixels, transform);
         Image? image = null;
         DecoderWarnings.Reset();
         try
@@ -118,27 +120,26 @@ internal sealed class SourceImage : IDisposable
             image = PageSelector.Open(prepared, header, transform, failOn);
             if (image is not null)
             {
-                return new SourceImage(
-                    encoded, prepared, failOn, header, image, 1, transform, several: false, pixels: null)
+                return new SourceImage(file, prepared, failOn, image, 1, transform, several: false, pixels: null)
                 {
                     IsPageSelection = true,
                 };
             }
-            image = Load(encoded, prepared, BuildLoadOptions(failOn, header.Format, frames, scale));
+            image = Load(prepared, BuildLoadOptions(failOn, header.Format, frames, scale));
             // If libvips disagrees with the probed dimensions, reopen at full size to get the dimensions from libvips.
             var shrink = (int)(1 / scale);
             if (shrink > 1 && (image.Width, image.Height) != (header.Width / shrink, header.Height / shrink))
             {
                 image.Dispose();
                 scale = 1;
-                image = Load(encoded, prepared, BuildLoadOptions(failOn, header.Format, frames, scale));
+                image = Load(prepared, BuildLoadOptions(failOn, header.Format, frames, scale));
             }
-            return new SourceImage(encoded, prepared, failOn, header, image, scale, transform, several, pixels);
+            return new SourceImage(file, prepared, failOn, image, scale, transform, several, pixels);
         }
         catch
         {
             image?.Dispose();
-            encoded.Dispose();
+            file.Dispose();
             throw;
         }
     }
@@ -169,7 +170,7 @@ internal sealed class SourceImage : IDisposable
     {
         var options = BuildLoadOptions(_failOn, _header.Format, Frames, 1);
         return UnreadRows.IncludeAll(
-            IsPageSelection ? TakeOrLoad(1, options) : Load(_encoded, _prepared, options, Enums.Access.Random));
+            IsPageSelection ? TakeOrLoad(1, options) : Load(_prepared, options, Enums.Access.Random));
     }
 
     /// <summary>Decodes and verifies all rows of an 8-bit image.</summary>
@@ -196,7 +197,7 @@ internal sealed class SourceImage : IDisposable
     {
         _unread.Dispose();
         _opened?.Dispose();
-        _encoded.Dispose();
+        _file.Dispose();
     }
 
     private Image Decode(double scale)
@@ -212,7 +213,7 @@ internal sealed class SourceImage : IDisposable
         var options = BuildLoadOptions(_failOn, _header.Format, Frames, scale);
         if (!HasPartialPixels(scale)) return _unread.Track(TakeOrLoad(scale, options));
         var file = ReducedJpeg.RoundUp(_prepared.Bytes, StoredSize.Width, StoredSize.Height, (int)(1 / scale));
-        return _unread.Track(_prepared.Apply(Image.NewFromBuffer(file, options, Enums.Access.Sequential)));
+        return _unread.Track(_prepared.Apply(Vips.Load(file, options, Enums.Access.Sequential)));
     }
 
     private bool HasPartialPixels(double scale) =>
@@ -237,7 +238,7 @@ internal sealed class SourceImage : IDisposable
 
     private Image TakeOrLoad(double scale, string options)
     {
-        if (scale != _scale || _opened is not { } opened) return Load(_encoded, _prepared, options);
+        if (scale != _scale || _opened is not { } opened) return Load(_prepared, options);
         _opened = null;
         return opened;
     }
@@ -258,11 +259,11 @@ internal sealed class SourceImage : IDisposable
             : options + FormattableString.Invariant($",shrink={(int)(1 / scale)}");
     }
 
-    private static Image Load(
-        NetVips.Source encoded, SourceNormalizer prepared, string options,
-        Enums.Access access = Enums.Access.Sequential) =>
-        prepared.Apply(Image.NewFromSource(
-            encoded, options + prepared.GetPageOption(), prepared.NeedsRandomAccess ? Enums.Access.Random : access));
+    private static Image Load(SourceNormalizer prepared, string options, Enums.Access access = Enums.Access.Sequential)
+    {
+        if (prepared.NeedsRandomAccess) access = Enums.Access.Random;
+        return prepared.Apply(Vips.Load(prepared.Bytes, options + prepared.GetPageOption(), access));
+    }
 
     private static int GetSampleSize(Enums.BandFormat format) => format switch
     {

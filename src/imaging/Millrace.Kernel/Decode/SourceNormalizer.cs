@@ -18,14 +18,16 @@ namespace Millrace.Kernel.Decode;
 /// </summary>
 internal sealed class SourceNormalizer
 {
+    private readonly SourceFile _file;
     private readonly ColorDescription? _coding;
     private readonly AvifNormalizer? _avif;
     private readonly List<TiffLayout>? _tiffPages;
     private readonly bool _hasHiddenFrame;
     private readonly int _firstPage;
 
-    private SourceNormalizer(byte[] bytes, ImageHeader header, Transform transform)
+    private SourceNormalizer(SourceFile file, byte[] bytes, Transform transform)
     {
+        (_file, var header) = (file, file.Header);
         (_firstPage, var pages) = transform.GetPageRange(header) ?? (0, 1);
         _coding = HeaderProbe.ReadColor(bytes, header.Format);
         Bytes = bytes;
@@ -52,13 +54,14 @@ internal sealed class SourceNormalizer
     public bool NeedsRandomAccess => _avif is { NeedsRandomAccess: true };
 
     /// <summary>Repairs an encoded image and determines how to normalize its pixels.</summary>
-    /// <param name="bytes">The encoded image. The array is not modified.</param>
+    /// <param name="file">The image, which is not modified. It must not be disposed before the last load.</param>
     /// <param name="pixels">
     /// The decode cache shared by all results of this source image, or null for a single result.
     /// </param>
     /// <param name="transform">The transform, which selects the pages or the embedded thumbnail.</param>
-    public static SourceNormalizer Create(byte[] bytes, ImageHeader header, DecodeCache? pixels, Transform transform)
+    public static SourceNormalizer Create(SourceFile file, DecodeCache? pixels, Transform transform)
     {
+        var (bytes, header) = (file.Bytes, file.Header);
         var repaired = header.Format switch
         {
             ImageFormat.Jpeg => JpegRepair.Apply(bytes),
@@ -76,7 +79,7 @@ internal sealed class SourceNormalizer
                 throw ImageDecodeException.Damaged("12-bit JPEG");
             repaired = sequential ?? repaired;
         }
-        return new SourceNormalizer(repaired, header, transform);
+        return new SourceNormalizer(file, repaired, transform);
     }
 
     /// <summary>Returns the option that makes libvips load a page, to append to other options.</summary>
@@ -90,7 +93,7 @@ internal sealed class SourceNormalizer
     /// <summary>Opens the first selected page of a GIF or TIFF with the sample format of the file.</summary>
     public Image Describe()
     {
-        var opened = Image.NewFromBuffer(Bytes, "fail_on=none" + GetPageOption(), Enums.Access.Sequential);
+        var opened = Vips.Load(Bytes, "fail_on=none" + GetPageOption(), Enums.Access.Sequential);
         using var picture = new WorkingImage(opened, frames: 1);
         if (_tiffPages is not null) TiffNormalizer.Restore(picture, _tiffPages[0]);
         return picture.Image.Copy();
@@ -100,7 +103,7 @@ internal sealed class SourceNormalizer
     /// <param name="page">The position among the selected pages.</param>
     public Image Apply(Image opened, int page = 0)
     {
-        using var picture = new WorkingImage(opened, frames: 1);
+        using var picture = new WorkingImage(_file.AddPixels(opened), frames: 1);
         if (_tiffPages?[page] is { } layout)
         {
             TiffNormalizer.Restore(picture, layout);

@@ -54,8 +54,9 @@ internal sealed class SvgRenderer : VectorRenderer
     {
         var region = window.Region;
         if (Math.Max(region.Width, region.Height) > SideMax) return DrawHalves(window);
+        if (!_viewport.MayUseFilters) return Load(_viewport.Show(window));
         var margin = Math.Min(FilterMarginMax, Math.Max(window.FullWidth, window.FullHeight) / 4);
-        var drawn = _viewport.MayUseFilters ? window.Inflate(margin) : window;
+        var drawn = window.Inflate(margin);
         using var image = Load(_viewport.Show(drawn));
         return image.ExtractArea(region.X - drawn.Region.X, region.Y - drawn.Region.Y, region.Width, region.Height);
     }

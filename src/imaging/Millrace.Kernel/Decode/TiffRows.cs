@@ -1,5 +1,6 @@
 using System.Runtime.Intrinsics;
 using Millrace.Imaging.Formats.Tiff;
+using Millrace.Jpeg.Buffers;
 
 namespace Millrace.Kernel.Decode;
 
@@ -18,12 +19,12 @@ internal sealed class TiffRows(byte[] bytes, int width, int height, int samples)
         if (TiffStrips.Read(bytes, height, samples) is not { } strips) return false;
         var stripBytes = strips.Compression == TiffStrips.Uncompressed ? 0 : (long)strips.Rows * _rowBytes;
         if (stripBytes > StripBytesMax) return false;
-        using var buffer = new NativeBuffer(TiffLzw.OutputAt + (int)stripBytes + TiffLzw.Slack);
+        using var buffer = new PooledBuffer<byte>(TiffLzw.OutputAt + (int)stripBytes + TiffLzw.Slack);
         var sums = new byte[_rowBytes + Vector128<byte>.Count];
         foreach (var (index, range) in strips.Ranges.Index())
         {
             var length = (long)Math.Min(strips.Rows, height - (index * strips.Rows)) * _rowBytes;
-            var rows = Decompress(strips, bytes.AsSpan(range), buffer.Bytes, length);
+            var rows = Decompress(strips, bytes.AsSpan(range), buffer.Span, length);
             if (rows.Length < length) return false;
             for (var at = 0; at < length; at += _rowBytes)
                 consumer((strips.HasPredictor ? Accumulate(rows[at..], sums) : rows[at..])[.._rowBytes]);

@@ -59,7 +59,7 @@ internal static class PlainPng
             }
             png.Add(indices);
         });
-        return png.FinishExactly();
+        return png.Finish();
     }
 
     // Each row gets the first of the filters that leave the smallest differences.
@@ -82,7 +82,7 @@ internal static class PlainPng
             }
             png.Add(best, type);
         });
-        return png.FinishExactly();
+        return png.Finish();
     }
 
     // Returns the sum of the absolute differences, which estimates the compressed size.

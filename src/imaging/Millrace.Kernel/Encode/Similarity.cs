@@ -1,4 +1,3 @@
-using Millrace.Imaging.Formats.Probing;
 using Millrace.Kernel.Decode;
 using NetVips;
 
@@ -35,8 +34,8 @@ internal static class Similarity
     public static double ComputeDssim(Image original, byte[] encoded, int height)
     {
         DecoderWarnings.Save();
-        var (readable, _) = ExternalCodecs.Open(encoded, HeaderProbe.Read(encoded).Value!, framesUsed: 1);
-        using var decoded = Image.NewFromBuffer(readable, access: Enums.Access.Sequential);
+        using var file = ExternalCodecs.Open(SourceFile.Probe(encoded), framesUsed: 1);
+        using var decoded = file.AddPixels(Image.NewFromBuffer(file.Bytes, access: Enums.Access.Sequential));
         using var found = ExtractLuminance(decoded, height);
         using var squares = original * original;
         using var foundSquares = found * found;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Millrace.Jpeg.Buffers;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
@@ -106,7 +107,9 @@ internal static class WebpWriter
         // WebP has no grayscale mode. With a stride of 0, one neutral row serves as a whole chroma plane.
         var neutral = new SamplePlane(Enumerable.Repeat((byte)128, planes[0].Stride).ToArray(), 0);
         var (cb, cr) = image.IsGray ? (neutral, neutral) : (planes[1], planes[2]);
-        return WebpEncoder.Encode(planes[0], cb, cr, image.Width, image.Height, quality)?[RiffHeader..];
+        var file = WebpEncoder.Encode(
+            planes[0], cb, cr, image.Width, image.Height, quality, length => new PooledBuffer<ushort>(length));
+        return file?[RiffHeader..];
     }
 
     private static byte[] Wrap(byte[] chunks, int width, int height, Features features, EmbeddedMetadata notes)

@@ -11,7 +11,9 @@ using Millrace.Kernel.Pixels;
 namespace Millrace.Kernel.FastPath;
 
 /// <summary>An 8-bit RGB or RGBA PNG without interlacing, which is decoded row by row.</summary>
-internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes) : IPlanarSource
+/// <param name="decoded">The <see cref="SourceFile.Pixels"/>, which replace those in the file.</param>
+internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes, NetVips.Image? decoded)
+    : IPlanarSource
 {
     private const int FirstChunk = 8;
     private const int ChunkOverhead = 12;
@@ -40,11 +42,11 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     /// <summary>Whether <see cref="ReadRows(Func{ReadOnlySpan{byte}, bool})"/> has succeeded.</summary>
     public bool IsDecoded { get; private set; }
 
-    public static PngSource? Open(byte[] bytes, ImageHeader header)
+    public static PngSource? Open(byte[] bytes, ImageHeader header, NetVips.Image? decoded = null)
     {
         // The bit depth, color type, compression, filter and interlace method follow the size.
         if (bytes.AsSpan(24) is not [8, (2 or 6) and var type, 0, 0, 0, ..]) return null;
-        var source = new PngSource(bytes, header, type == 2 ? 3 : 4);
+        var source = new PngSource(bytes, header, type == 2 ? 3 : 4, decoded);
         return HeaderProbe.ReadColor(bytes, ImageFormat.Png) is null && source.ReadChunks() ? source : null;
     }
 
@@ -52,14 +54,14 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     public CopyrightNotices ReadNotices()
     {
         if (!_hasMetadata) return CopyrightNotices.None;
-        using var image = NetVips.Image.NewFromBuffer(bytes);
+        using var image = Vips.Load(bytes);
         return SourceMetadata.ReadNotices(image);
     }
 
     public PlanarImage? Resize(Framing framing)
     {
         // Most transparent images have transparent pixels in the first row. Finding them there saves decompression.
-        if (pixelBytes == 4 && !ReadRows(Transparency.IsOpaque, count: 1)) return null;
+        if (pixelBytes == 4 && decoded is null && !ReadRows(Transparency.IsOpaque, count: 1)) return null;
         using var resizer = SampleResizer.Create(_layout, framing);
         return resizer is not null && ReadRows(row =>
         {
@@ -70,7 +72,8 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
     }
 
     /// <summary>Decodes all rows. Returns false if the data is corrupt or the consumer rejects a row.</summary>
-    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer) => IsDecoded = ReadRows(consumer, header.Height);
+    public bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer) =>
+        IsDecoded = decoded is null ? ReadRows(consumer, header.Height) : ImageRows.ReadWhile(decoded, consumer);
 
     private bool ReadRows(Func<ReadOnlySpan<byte>, bool> consumer, int count)
     {
@@ -94,13 +97,13 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
         new(new ZLibStream(new ChunkStream(bytes, _data), CompressionMode.Decompress), BatchBytes);
 
     // Returns null if libdeflate is missing, or if the data is too large or corrupt.
-    private NativeBuffer? InflateWhole()
+    private PooledStream? InflateWhole()
     {
         var length = (((long)header.Width * pixelBytes) + 1) * header.Height;
         if (!DeflateLibrary.Accepts(length + bytes.Length)) return null;
-        using var packed = new NativeBuffer(bytes.Length);
+        using var packed = new PooledStream(bytes.Length);
         foreach (var part in _data) packed.Write(bytes.AsSpan(part));
-        var inflated = new NativeBuffer((int)length);
+        var inflated = new PooledStream((int)length);
         if (DeflateLibrary.TryDecompress(packed.Bytes[..(int)packed.Position], inflated.Bytes)) return inflated;
         inflated.Dispose();
         return null;

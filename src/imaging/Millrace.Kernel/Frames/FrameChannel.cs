@@ -9,7 +9,9 @@ namespace Millrace.Kernel.Frames;
 /// <param name="Request">The request, or null if the socket was closed or the frame was malformed.</param>
 /// <param name="Sequence">The sequence number of the request.</param>
 /// <param name="Closed">Whether the worker closed the socket.</param>
-internal readonly record struct ReceivedRequest(ConversionRequest? Request, ulong Sequence, bool Closed);
+/// <param name="IdleProcessors">See <see cref="KernelRequestHeader.IdleProcessors"/>.</param>
+internal readonly record struct ReceivedRequest(
+    ConversionRequest? Request, ulong Sequence, bool Closed, int IdleProcessors = 0);
 
 /// <summary>
 /// The kernel's side of the frame protocol. All calls block because a kernel handles one request at a time.
@@ -54,7 +56,7 @@ internal sealed class FrameChannel
             return new ReceivedRequest(null, 0, Closed: true);
         }
         var request = KernelArguments.Read(header.Operation, Encoding.UTF8.GetString(text), source, watermark);
-        return new ReceivedRequest(request, header.Sequence, Closed: false);
+        return new ReceivedRequest(request, header.Sequence, Closed: false, header.IdleProcessors);
     }
 
     private void SendStatus(string text) =>

@@ -6,9 +6,18 @@ using Millrace.Kernel.Decode;
 namespace Millrace.Kernel.Hdr;
 
 /// <summary>The gain map of a source image.</summary>
-/// <param name="File">The encoded gain map, which is stored in the same orientation as the image.</param>
-/// <param name="Curve">The table that converts the samples to <paramref name="Coding"/>, or null.</param>
-internal sealed record GainMapFile(byte[] File, GainCoding Coding, byte[]? Curve = null);
+internal sealed class GainMapFile(SourceFile file, GainCoding coding, byte[]? curve = null) : IDisposable
+{
+    /// <summary>The gain map, which is stored in the same orientation as the image.</summary>
+    public SourceFile File => file;
+
+    public GainCoding Coding => coding;
+
+    /// <summary>The table that converts the samples to <see cref="Coding"/>, or null.</summary>
+    public byte[]? Curve => curve;
+
+    public void Dispose() => file.Dispose();
+}
 
 /// <summary>Extracts the gain map from an Ultra HDR JPEG, or from an iPhone's JPEG or HEIC.</summary>
 internal static class GainMapReader
@@ -17,17 +26,22 @@ internal static class GainMapReader
     public static GainMapFile? Read(byte[] bytes, ImageHeader header)
     {
         if (header.Format == ImageFormat.Heic)
-            return FromApple(bytes, HeicDecoder.DecodeAuxiliary(bytes, header, HdrProbe.AppleType));
+            return FromApple(bytes, () => HeicDecoder.DecodeAuxiliary(bytes, header, HdrProbe.AppleType));
         if (header.Format != ImageFormat.Jpeg) return null;
-        if (GainMapMetadata.Find(bytes) is var (offset, coding)) return new(bytes[offset..], coding);
-        var apple = HdrProbe.FindAppleGainMap(bytes);
-        return FromApple(bytes, apple.IsEmpty ? null : apple.ToArray());
+        if (GainMapMetadata.Find(bytes) is var (offset, coding))
+            return OpenEmbedded(bytes.AsSpan(offset)) is { } map ? new(map, coding) : null;
+        return FromApple(bytes, () => OpenEmbedded(HdrProbe.FindAppleGainMap(bytes)));
     }
 
+    private static SourceFile? OpenEmbedded(ReadOnlySpan<byte> file) =>
+        HeaderProbe.Read(file).Value is { Format: ImageFormat.Jpeg or ImageFormat.Png } header
+            ? new(file.ToArray(), header)
+            : null;
+
     // Apple encodes the share of the largest gain with the Rec. 709 curve, whereas the standard is logarithmic.
-    private static GainMapFile? FromApple(byte[] bytes, byte[]? map)
+    private static GainMapFile? FromApple(byte[] bytes, Func<SourceFile?> open)
     {
-        if (map is null || HdrProbe.ReadAppleStops(bytes) is not (> 0 and var stops)) return null;
+        if (HdrProbe.ReadAppleStops(bytes) is not (> 0 and var stops) || open() is not { } map) return null;
         var curve = new byte[byte.MaxValue + 1];
         for (var sample = 0; sample < curve.Length; sample++)
         {

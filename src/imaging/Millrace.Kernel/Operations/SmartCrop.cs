@@ -59,7 +59,8 @@ internal static class SmartCrop
         if (resizer is null) return null;
         AddRows(picture, resizer);
         using var preview = resizer.Finish();
-        return [.. preview.ToPixels().Chunk(Channels).Select(pixel =>
+        using var pixels = preview.ToPixels();
+        return [.. pixels.Span.ToArray().Chunk(Channels).Select(pixel =>
             (Linear[pixel[0]] * new Vector3(41.24f, 21.26f, 1.93f))
             + (Linear[pixel[1]] * new Vector3(35.76f, 71.52f, 11.92f))
             + (Linear[pixel[2]] * new Vector3(18.05f, 7.22f, 95.05f)))];

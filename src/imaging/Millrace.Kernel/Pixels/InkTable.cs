@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using Millrace.Jpeg.Buffers;
 using NetVips;
 
 namespace Millrace.Kernel.Pixels;
@@ -58,12 +59,12 @@ internal sealed class InkTable
         Recent.Add(table);
 
         var (width, height, y) = (image.Width, image.Height, 0);
-        var pixels = GC.AllocateUninitializedArray<byte>(width * height * 3);
-        ImageRows.Read(image, row => table.ConvertRow(row, pixels.AsSpan(y++ * width * 3)));
+        using var pixels = new PooledBuffer<byte>(width * height * 3);
+        ImageRows.Read(image, row => table.ConvertRow(row, pixels.Span[(y++ * width * 3)..]));
         using var bands = image.ExtractBand(0, n: 3);
         using var typed = bands.Copy(interpretation: Enums.Interpretation.Srgb);
         using var header = Colors.WithProfile(typed, table._srgbProfile);
-        return ImageRows.Replace(header, pixels, width, height);
+        return ImageRows.Replace(header, pixels.Memory, width, height);
     }
 
     // Returns the point below an amount of ink, and the distance from it in 255ths of the distance to the next.

@@ -52,8 +52,7 @@ internal static class SourceMetadata
     /// <summary>Returns an upright image with the metadata that libvips reads from a JPEG file.</summary>
     public static Image CopyFromJpeg(Image image, byte[] jpeg)
     {
-        using var file = NetVips.Source.NewFromMemory(JpegRepair.Apply(jpeg));
-        using var header = Image.NewFromSource(file);
+        using var header = Vips.Load(JpegRepair.Apply(jpeg));
         using var tagged = image.Mutate(mutable =>
         {
             foreach (var field in (string[])[Exif, Xmp, Iptc]) Replace(mutable, field, GetBlock(header, field));
@@ -65,13 +64,16 @@ internal static class SourceMetadata
     }
 
     /// <summary>Returns the image with the notices as its only Exif, XMP and IPTC metadata.</summary>
+    /// <returns>The same instance if nothing changes.</returns>
     public static Image WithOnly(Image image, CopyrightNotices notices)
     {
+        var stale = Array.FindAll(image.GetFields(), field => field is Iptc or Xmp || IsExif(field));
+        if (stale.Length == 0 && notices == CopyrightNotices.None) return image;
         using var filtered = image.Mutate(mutable =>
         {
+            foreach (var field in stale) mutable.Remove(field);
             Replace(mutable, Iptc, notices.Iptc);
             Replace(mutable, Xmp, notices.Xmp);
-            foreach (var field in image.GetFields().Where(IsExif)) mutable.Remove(field);
         });
         return WithExif(filtered, notices.Exif);
     }

@@ -19,6 +19,9 @@ internal sealed class WorkingImage : IDisposable
     // One pixel that has the metadata of the planes.
     private Image? _header;
 
+    // The last result of Materialize.
+    private Image? _materialized;
+
     public WorkingImage(Image image, int frames) => (_image, Frames) = (image, frames);
 
     public WorkingImage(PlanarImage planes) => (Planes, Frames) = (planes, 1);
@@ -138,7 +141,9 @@ internal sealed class WorkingImage : IDisposable
     /// <summary>Evaluates the image into memory so that later steps have random access.</summary>
     public void Materialize()
     {
-        if (Planes is null) Apply(image => image.CopyMemory());
+        if (Planes is not null || ReferenceEquals(_image, _materialized)) return;
+        Apply(ImageRows.CopyToMemory);
+        _materialized = _image;
     }
 
     public void Dispose()

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Video;
 using Millrace.Kernel.Decode;
@@ -21,8 +20,8 @@ internal static unsafe class FrameWriter
     // The scaler can write a vector beyond the end of a row.
     private const int RowSlack = 64;
 
-    /// <summary>Returns an uncompressed PNG, which has 16 bits per channel for PQ and HLG.</summary>
-    public static byte[] ToPng(Frame* frame, FrameColor color, VideoTrack track)
+    /// <summary>Returns the pixels, which have 16 bits per channel for PQ and HLG.</summary>
+    public static SourceFile Write(Frame* frame, FrameColor color, VideoTrack track)
     {
         var size = track.GetSquareSize();
         var (width, height) = ((int)size.Width, (int)size.Height);
@@ -31,25 +30,12 @@ internal static unsafe class FrameWriter
             frame->HasAlpha ? (4, isDeep ? Rgba64BigEndian : Rgba) : (3, isDeep ? Rgb48BigEndian : Rgb24);
         var pixelBytes = isDeep ? 2 * bands : bands;
         var stride = ((width * pixelBytes / RowSlack) + 2) * RowSlack;
-        var pixels = (byte*)NativeMemory.AlignedAlloc((nuint)stride * (nuint)height, RowSlack);
-        try
-        {
-            Convert(frame, color, pixels, stride, (width, height), format);
-            var grid = new PixelGrid(width, height, 0, pixelBytes, stride).Apply(track.Geometry);
-            var notes = new EmbeddedMetadata { Coding = ((byte)color.Primaries, (byte)color.Transfer) };
-            using var png = new PngWriter(grid.Width, grid.Height, bands, isDeep ? 16 : 8, notes);
-            var row = new byte[png.RowBytes];
-            for (var y = 0; y < grid.Height; y++)
-            {
-                grid.CopyRow(new(pixels, stride * height), y, row);
-                png.Add(row);
-            }
-            return png.Finish();
-        }
-        finally
-        {
-            NativeMemory.AlignedFree(pixels);
-        }
+        using var pixels = SourceFile.CreateBuffer((long)stride * height);
+        fixed (byte* start = pixels.Span) Convert(frame, color, start, stride, (width, height), format);
+        var grid = new PixelGrid(width, height, 0, pixelBytes, stride).Apply(track.Geometry);
+        var notes = new EmbeddedMetadata { Coding = ((byte)color.Primaries, (byte)color.Transfer) };
+        return SourceFile.FromRows(
+            grid.Width, grid.Height, bands, isDeep ? 16 : 8, notes, (y, row) => grid.CopyRow(pixels.Span, y, row));
     }
 
     private static void Convert(

@@ -1,6 +1,5 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Formats.Video;
 using Millrace.Imaging.Info;
 using Millrace.Imaging.KernelProtocol;
@@ -27,7 +26,7 @@ internal static class VideoRequests
     /// <exception cref="ImageDecodeException">The frame cannot be decoded.</exception>
     public static ConversionOutcome Convert(
         ConversionRequest request, ImageHeader header, DecodeBudget budget,
-        Func<ConversionRequest, ImageHeader, ConversionOutcome> convert)
+        Func<ConversionRequest, SourceFile, ConversionOutcome> convert)
     {
         if (!IsAvailable)
         {
@@ -43,9 +42,9 @@ internal static class VideoRequests
             var track = VideoProbe.ReadTrack(request.Source.Span)!;
             var plan = new FramePlanner(request.Source, header.Format, track, demuxer.Track.TimeBase, still, budget)
                 .Plan();
-            var png = Decode(demuxer, track, plan, budget);
+            using var frame = Decode(demuxer, track, plan, budget);
             var transform = request.Transform with { Format = request.Transform.GetOutputFormat(header.Format) };
-            var outcome = convert(request with { Source = png, Transform = transform }, HeaderProbe.Read(png).Value!);
+            var outcome = convert(request with { Source = frame.Bytes, Transform = transform }, frame);
             if (outcome.Image is not { } image) return outcome;
             if (!isInspection) return ConversionOutcome.From(WithSource(image, header), default);
             found = ImageMetadata.Read(image.Bytes.Span)!;
@@ -55,7 +54,8 @@ internal static class VideoRequests
         return ConversionOutcome.From(ConvertedImage.FromMetadata(found with { Video = video }, header), default);
     }
 
-    private static unsafe byte[] Decode(VideoDemuxer demuxer, VideoTrack track, FramePlan plan, DecodeBudget budget)
+    private static unsafe SourceFile Decode(
+        VideoDemuxer demuxer, VideoTrack track, FramePlan plan, DecodeBudget budget)
     {
         using var decoder = new FrameDecoder(demuxer, track, budget);
         var frame = decoder.Decode(plan);
@@ -67,7 +67,7 @@ internal static class VideoRequests
         var check = SourceCheck.Check(new ImageHeader(ImageFormat.Png, (int)width, (int)height), 1, budget.Limits);
         return check.Failure is { } failure
             ? throw new ImageDecodeException(failure, check.Reason)
-            : FrameWriter.ToPng(frame, decoder.GetColor(height), track);
+            : FrameWriter.Write(frame, decoder.GetColor(height), track);
     }
 
     private static ConvertedImage WithSource(ConvertedImage image, ImageHeader source) =>

@@ -40,10 +40,12 @@ internal static class KernelEnvironment
     ];
 
     /// <summary>
-    /// Makes the garbage collector reuse memory sooner. By default, it lets garbage grow with the processor's cache and
-    /// to several times the pooled buffers. The values are hexadecimal.
+    /// Makes the garbage collector reuse memory sooner. By default, it lets garbage grow with the processor's cache. It
+    /// also returns the pages of its large object heap after each collection, so a source image of up to 1 MiB is kept
+    /// out of that heap. The values are hexadecimal.
     /// </summary>
-    private static readonly string[] HeapTuning = ["DOTNET_GCgen0size=400000", "DOTNET_GCConserveMemory=7"];
+    private static readonly string[] HeapTuning =
+        ["DOTNET_GCgen0size=400000", "DOTNET_GCConserveMemory=7", "DOTNET_GCLOHThreshold=100000"];
 
     /// <summary>Returns the variables in the form <c>NAME=value</c>.</summary>
     /// <param name="faults">The fault injection setting for test builds of the kernel, or null to omit it.</param>
