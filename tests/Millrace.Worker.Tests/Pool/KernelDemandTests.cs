@@ -17,6 +17,17 @@ public sealed class KernelDemandTests
         Assert.Equal(added, Count(_demand.TryAddKernel));
     }
 
+    [Theory]
+    [InlineData(1, 3, 2)]
+    [InlineData(1, 64, 3)]
+    [InlineData(4, 3, 0)]
+    public void CountIdle_IsLimitedByProcessorsAndKernels(int images, int processors, int idle)
+    {
+        for (var i = 0; i < images; i++) _demand.BeginImage();
+
+        Assert.Equal(idle, _demand.CountIdle(processors));
+    }
+
     [Fact]
     public void Kernels_AreRemovedOnlyAfterWholePeriodWithFewerImages()
     {

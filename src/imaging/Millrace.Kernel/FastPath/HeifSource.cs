@@ -48,17 +48,17 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
         TileAssembler? assembler = null;
         try
         {
-            return image.Tiles.All(Decode) ? assembler!.Finish() : null;
+            return new TileQueue(image.Tiles, Decode, Add).DecodeAll() ? assembler!.Finish() : null;
         }
         finally
         {
             assembler?.Dispose();
         }
 
-        bool Decode(HeifTile tile) =>
-            header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, Add)
-            : HevcDecoder.IsWorking ? HevcDecoder.Decode(tile, skipsFilters, pixelsMax, Add)
-            : De265Decoder.Decode(tile, skipsFilters, Add);
+        bool Decode(HeifTile tile, TileConsumer consumer) =>
+            header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, consumer)
+            : HevcDecoder.IsWorking ? HevcDecoder.Decode(tile, skipsFilters, pixelsMax, consumer)
+            : De265Decoder.Decode(tile, skipsFilters, consumer);
 
         bool Add(DecodedTile tile) =>
             tile.Bits == 8 && (assembler ??= CreateAssembler(tile, framing))?.Add(tile) == true;

@@ -64,6 +64,9 @@ internal sealed class KernelProcess : IAsyncDisposable
     public IReadOnlyList<string> MissingSandboxFeatures =>
         [.. Hello.Missing.Union(SandboxVerifier.GetMissingFeatures(ProcessId, _status))];
 
+    /// <inheritdoc cref="KernelRequestHeader.IdleProcessors"/>
+    public int IdleProcessors { get; set; }
+
     /// <summary>The number of images sent to this kernel.</summary>
     public long Conversions => (long)_sequence;
 
@@ -238,7 +241,9 @@ internal sealed class KernelProcess : IAsyncDisposable
         var text = Encoding.UTF8.GetBytes(
             KernelArguments.Write(request), _sent.AsSpan(KernelFrames.RequestHeaderBytes));
         new KernelRequestHeader(_sequence, text, request.Source.Length, request.Watermark.Length, request.Operation)
-            .Write(_sent);
+        {
+            IdleProcessors = IdleProcessors,
+        }.Write(_sent);
         var head = new ArraySegment<byte>(_sent, 0, KernelFrames.RequestHeaderBytes + text);
         // With one write, the kernel does not wake up for the header and then wait again for the image.
         var sent = MemoryMarshal.TryGetArray(request.Source, out var source)

@@ -38,6 +38,12 @@ internal sealed class KernelDemand(int kernelsMin, int kernelsMax, int spares, i
         lock (_lock) _images--;
     }
 
+    /// <summary>Returns the number of further images that would each get a kernel and a processor.</summary>
+    public int CountIdle(int processors)
+    {
+        lock (_lock) return Math.Max(0, Math.Min(kernelsMax, processors) - _images);
+    }
+
     public void EndPeriod()
     {
         lock (_lock)

@@ -122,6 +122,7 @@ internal sealed partial class KernelSupervisor(
                     return null;
                 }
             }
+            kernel.IdleProcessors = _demand.CountIdle(options.Processors);
             if (!kernel.IsClosed) return kernel;
             Replace(kernel);
         }
