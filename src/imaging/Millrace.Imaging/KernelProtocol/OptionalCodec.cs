@@ -37,8 +37,8 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     public static OptionalCodec FastHeicInput { get; } =
         new("Fast HEIC input", "libde265", ImageFormat.Heic, false) { IsAccelerator = true };
 
-    public static OptionalCodec FastWebpInput { get; } =
-        new("Fast WebP input", "libwebp", ImageFormat.Webp, false) { IsAccelerator = true };
+    public static OptionalCodec FastWebp { get; } =
+        new("Fast WebP input and output", "libwebp", ImageFormat.Webp, false) { IsAccelerator = true };
 
     public static OptionalCodec FastPng { get; } =
         new("Fast PNG input and output", "libdeflate", ImageFormat.Png, false) { IsAccelerator = true };
@@ -46,7 +46,7 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     public static IReadOnlyList<OptionalCodec> All { get; } =
     [
         HeicInput, HeicOutput, JxlInput, JxlOutput, PdfInput, FastAvifInput, FastAvifOutput, FastHeicInput,
-        FastWebpInput, FastPng, VideoInput,
+        FastWebp, FastPng, VideoInput,
     ];
 
     /// <summary>Whether the format also works without this codec, but more slowly.</summary>

@@ -21,7 +21,7 @@ internal static class Accelerators
     {
         LoadDecoder(OptionalCodec.FastAvifInput, Dav1dDecoder.Load, () => Dav1dDecoder.Version, HeifSource.Open);
         LoadDecoder(OptionalCodec.FastHeicInput, De265Decoder.Load, () => De265Decoder.Version, HeifSource.Open);
-        LoadDecoder(OptionalCodec.FastWebpInput, WebpSource.Load, () => WebpSource.Version, WebpSource.Open);
+        LoadDecoder(OptionalCodec.FastWebp, LoadWebp, () => WebpLibrary.Version, WebpSource.Open);
         loadIfNeeded(OptionalCodec.FastAvifOutput, () =>
         {
             AomEncoder.Load();
@@ -49,7 +49,7 @@ internal static class Accelerators
     /// <summary>Describes the working libraries for <see cref="KernelHello.Build"/>.</summary>
     public static string DescribeBuild() => Describe(OptionalCodec.FastAvifInput, Dav1dDecoder.Version)
         + Describe(OptionalCodec.FastHeicInput, De265Decoder.Version)
-        + Describe(OptionalCodec.FastWebpInput, WebpSource.Version)
+        + Describe(OptionalCodec.FastWebp, WebpLibrary.Version)
         + Describe(OptionalCodec.FastAvifOutput, AomEncoder.Version)
         + Describe(OptionalCodec.FastPng, version: null);
 
@@ -58,8 +58,22 @@ internal static class Accelerators
 
     private static void Confirm(OptionalCodec codec, bool works)
     {
-        if (!works) throw new InvalidOperationException("The library failed to process a test image.");
+        Check(works);
         OptionalCodecs.Confirm(codec);
+    }
+
+    private static void Check(bool works)
+    {
+        if (!works) throw new InvalidOperationException("The library failed to process a test image.");
+    }
+
+    // The encoder is tested first, because the test of the decoder enables both.
+    private static void LoadWebp()
+    {
+        WebpLibrary.Load();
+        if (WebpLibrary.Version is null) return;
+        using var sample = NetVips.Image.Black(Side, Side, bands: 3);
+        Check(LibwebpEncoder.Encode(sample, quality: 50, method: 0) is not null);
     }
 
     private static bool CanRestore(byte[] data)

@@ -67,14 +67,27 @@ internal static class VipsEncoder
 
     private static byte[] EncodeWebp(WorkingImage picture, Transform transform, int effort, Enums.ForeignKeep keep)
     {
-        using var prepared = picture.Frames > 1 && transform is { Lossless: false, NearLossless: false }
+        var (isLossy, method) =
+            (transform is { Lossless: false, NearLossless: false }, EncodingDefaults.WebpEffort(effort));
+        if (isLossy && EncodeWithLibwebp(picture, transform.Quality, method, keep) is { } file) return file;
+        using var prepared = picture.Frames > 1 && isLossy
             ? SlowChanges.Accumulate(picture, transform.Quality!.Value)
             : null;
         var webp = (prepared ?? picture).Image.WebpsaveBuffer(
-            q: transform.Quality, lossless: transform.Lossless, effort: EncodingDefaults.WebpEffort(effort),
+            q: transform.Quality, lossless: transform.Lossless, effort: method,
             nearLossless: transform.NearLossless && !transform.Lossless, keep: keep);
         if (picture.Frames > 1) WebpWriter.DeclareTransparentBorder(webp);
         return WebpWriter.RemoveExifPrefix(webp);
+    }
+
+    // Returns null if libvips must encode the image.
+    private static byte[]? EncodeWithLibwebp(WorkingImage picture, int? quality, int method, Enums.ForeignKeep keep)
+    {
+        if (quality is null || picture.Frames > 1 || keep != Enums.ForeignKeep.None) return null;
+        if (!LibwebpEncoder.Accepts(picture.Image)) return null;
+        // A streamed source can be read only once, but libvips needs the pixels too if the library fails.
+        picture.Materialize();
+        return LibwebpEncoder.Encode(picture.Image, quality.Value, method);
     }
 
     private static byte[] EncodeAvif(Image image, Transform transform, int effort, Enums.ForeignKeep keep)

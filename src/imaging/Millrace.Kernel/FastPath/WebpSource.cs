@@ -21,8 +21,6 @@ internal sealed unsafe class WebpSource(LossyWebp webp, ImageHeader header) : IP
     // The loop filter takes a quarter of the decoding time. libwebp's own scaler skips it from a reduction of 4/3.
     private const int UnfilteredReductionMin = 2;
 
-    private static nint Library;
-
     private readonly SampleLayout _layout = new(header.Width, header.Height)
     {
         Sampling = (2, 2),
@@ -30,25 +28,11 @@ internal sealed unsafe class WebpSource(LossyWebp webp, ImageHeader header) : IP
         Orientation = header.Shape?.Orientation ?? ImageShape.Upright,
     };
 
-    /// <summary>The library's version, or null if it is not installed. Set by <see cref="Load"/>.</summary>
-    public static Version? Version { get; private set; }
-
     public (int Width, int Height) Size => _layout.OrientedSize;
 
     public ReadOnlyMemory<byte> Profile => webp.Profile;
 
     public int PixelBytes => 2;
-
-    /// <summary>Loads the library if it is installed.</summary>
-    /// <exception cref="NotSupportedException">The version is not supported.</exception>
-    public static void Load()
-    {
-        Library = SystemLibrary.Load("libwebp.so.7");
-        if (Library == 0) return;
-        var number = ((delegate* unmanaged<int>)Find("WebPGetDecoderVersion"))();
-        Version = new(number >> 16, (number >> 8) & 0xFF, number & 0xFF);
-        SystemLibrary.CheckVersion(Version, new(1, 2), new(2, 0));
-    }
 
     /// <param name="header">The header, with its <see cref="ImageHeader.Shape"/>.</param>
     public static WebpSource? Open(byte[] bytes, ImageHeader header) =>
@@ -93,7 +77,7 @@ internal sealed unsafe class WebpSource(LossyWebp webp, ImageHeader header) : IP
         }
     }
 
-    private static nint Find(string name) => NativeLibrary.GetExport(Library, name);
+    private static nint Find(string name) => WebpLibrary.Find(name);
 
     // WebPDecoderConfig. Its output buffer starts with the mode.
     [StructLayout(LayoutKind.Explicit)]
