@@ -1,0 +1,141 @@
+using System.Globalization;
+using ImageMagick;
+using Microsoft.AspNetCore.Http;
+using Millrace.Engines;
+using Millrace.Testing;
+
+namespace Millrace.Servers.Tests.Imgproxy;
+
+/// <summary>Tests the memory of a server that replaces imgproxy.</summary>
+public sealed class FootprintTests
+{
+    private const long ContainerBytes = 256 << 20;
+
+    private const string Variables = """
+        IMGPROXY_BIND=127.0.0.1:0
+        IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
+        """;
+
+    private static readonly string[] Unused =
+    [
+        "Millrace.Billing", "Millrace.Client", "Millrace.Ledger", "Millrace.Management", "Millrace.WebConsole",
+        "Millrace.Webhooks", "AWSSDK", "Azure", "DuckDB", "Google", "Microsoft.AspNetCore.Components",
+        "Microsoft.AspNetCore.Mvc.Core", "Microsoft.EntityFrameworkCore", "Microsoft.OpenApi", "Npgsql",
+        "OpenTelemetry", "RabbitMQ", "Spectre",
+    ];
+
+    // The requests of the comparison with imgproxy.
+    private static readonly (string Options, string Source, int Clients)[] Requests =
+    [
+        ("rs:fit:512:512/f:jpg", "photo.jpg", 2), ("rs:fit:512:512/f:png", "photo.png", 2),
+        ("rs:fit:512:512/f:webp", "photo.webp", 2), ("rs:fit:512:512/f:avif", "photo.avif", 2),
+        ("rs:fill:300:400/g:sm", "photo.jpg", 8), ("w:828/f:webp", "photo.jpg", 8), ("w:828/f:avif", "photo.jpg", 8),
+        ("rs:fit:1600:1600/wm:0.6:soea:20:20:0.15", "photo.jpg", 8), ("rs:fit:1280:1280", "phone.jpg", 8),
+        ("rs:fit:400:400:0:1/pd:8", "cutout.png", 8), ("rs:fill:64:64/f:webp", "avatar.jpg", 8),
+        ("w:640", "photo.jpg", 32), ("w:384", "photo.jpg", 200),
+    ];
+
+    [Fact]
+    public async Task Server_LoadsNoAssemblyOfAFeatureThatIsNotConfigured()
+    {
+        await using var origin = await Origin.StartAsync();
+        await using var server = await ImgproxyProcess.StartAsync(Variables);
+
+        Assert.Equal("200 Png 30x20", (await server.GetAsync($"/_/w:30/plain/{origin.Address}/a.png")).Image);
+        Assert.Equal(404, (await server.GetAsync($"/_/plain/{origin.Address}/missing")).Status);
+
+        var maps = await File.ReadAllLinesAsync($"/proc/{server.Process.Id}/maps", Cancel);
+        var assemblies = maps.Where(line => line.EndsWith(".dll", StringComparison.Ordinal))
+            .Select(line => Path.GetFileName(line)).ToHashSet();
+        Assert.Contains("Millrace.Edge.dll", assemblies);
+        Assert.Empty(assemblies.Where(name => Unused.Any(unused => name.StartsWith(unused, StringComparison.Ordinal))));
+    }
+
+    // The runtime is told the limit, but nothing enforces it, so the test also measures what Linux could not evict.
+    // It always uses a native kernel, as the packages do, because a managed one also has a runtime to fit in.
+    [Fact]
+    public async Task Server_In256MiB_ServesEveryKindOfRequestWithinTheLimit()
+    {
+        await using var origin = await Origin.StartAsync();
+        await AddSourcesAsync(origin);
+        var watermark = Convert.ToBase64String(Origin.CreateImage(MagickFormat.Png, "#fff8"));
+        await using var server = await ImgproxyProcess.StartAsync($"""
+            {Variables}
+            IMGPROXY_WATERMARK_DATA={watermark}
+            DOTNET_GCTotalPhysicalMemory={ContainerBytes:x}
+            Worker__Pool__KernelPath={TestFiles.NativeFaultyKernel}
+            """);
+
+        var load = SendAllAsync(origin, server);
+        var peakBytes = 0L;
+        while (!load.IsCompleted)
+        {
+            peakBytes = Math.Max(peakBytes, ProcessTree.SelfAndDescendants(server.Process.Id).Sum(ReadPrivateBytes));
+            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, Cancel);
+        }
+        await load;
+
+        // The worker kills a kernel when less than a sixteenth of the limit is free.
+        Assert.InRange(peakBytes, ContainerBytes / 8, ContainerBytes / 16 * 15);
+        Assert.DoesNotContain("terminated unexpectedly", server.Process.Errors, StringComparison.Ordinal);
+    }
+
+    private static async Task SendAllAsync(Origin origin, ImgproxyProcess server)
+    {
+        foreach (var (options, source, clients) in Requests)
+        {
+            var replies = await Task.WhenAll(Enumerable.Range(0, clients).Select(
+                client => server.GetAsync($"/_/{options}/cb:{client}/plain/{origin.Address}/{source}")));
+            Assert.All(replies, reply => Assert.True(reply.Status == 200, $"{options} of {source}: {reply.Text}"));
+        }
+    }
+
+    private static async Task AddSourcesAsync(Origin origin)
+    {
+        await using var server = await ImgproxyProcess.StartAsync(Variables);
+        Add("original.jpg", TestFiles.Photo("p04-picos.jpg"));
+        Add("phone.jpg", CreatePhonePhoto());
+        foreach (var format in new[] { "jpg", "png", "webp", "avif" })
+            await DeriveAsync($"photo.{format}", $"rs:fit:2040:2040:1/f:{format}");
+        await DeriveAsync("cutout.png", "rs:fill:900:900/pd:50/f:png");
+        await DeriveAsync("avatar.jpg", "rs:fill:400:400");
+
+        void Add(string name, byte[] bytes) => origin.Handlers["/" + name] = context =>
+            Results.Bytes(bytes).ExecuteAsync(context);
+
+        async Task DeriveAsync(string name, string options)
+        {
+            var reply = await server.GetAsync($"/_/{options}/plain/{origin.Address}/original.jpg");
+            Assert.True(reply.Status == 200, reply.Text);
+            Add(name, reply.Body);
+        }
+    }
+
+    private static byte[] CreatePhonePhoto()
+    {
+        using var image = new MagickImage(TestFiles.Photo("other/seeding-full-16MP.jpg"));
+        image.Crop(4032, 2988);
+        image.Strip();
+        image.SetProfile(ColorProfiles.AdobeRGB1998);
+        image.SetProfile(new ExifProfile());
+        image.Orientation = Orientation.RightTop;
+        image.Quality = 92;
+        return image.ToByteArray(MagickFormat.Jpeg);
+    }
+
+    // .NET keeps generated code in shared memory. A process that has exited uses none.
+    private static long ReadPrivateBytes(int process)
+    {
+        try
+        {
+            return File.ReadLines($"/proc/{process}/status")
+                .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+                .Where(words => words is ["RssAnon:" or "RssShmem:", ..])
+                .Sum(words => long.Parse(words[1], CultureInfo.InvariantCulture) << 10);
+        }
+        catch (IOException)
+        {
+            return 0;
+        }
+    }
+}
