@@ -35,6 +35,8 @@ public sealed class UploadEventTests : IAsyncLifetime
         Assert.Equal(context, data.GetProperty("context").GetRawText());
         var listed = (await _edge.GetAsync("/v1/webhooks/deliveries/" + data.GetProperty("id"))).Json();
         Assert.Equal("original.stored", listed.GetProperty("type").GetString());
+        var described = (await _edge.GetAsync("/openapi/v1.json")).Json().GetProperty("webhooks");
+        Assert.True(described.TryGetProperty("originalStored", out _));
     }
 
     // An older sender sends a stored body only if the endpoint lists the delivery's type.

@@ -1,7 +1,11 @@
+using Microsoft.AspNetCore.OpenApi;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.OpenApi;
 using Millrace.Core.Webhooks;
+using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Preparation;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.UploadEvents;
 
@@ -16,6 +20,18 @@ internal static class UploadEventsComposition
         services.AddSingleton<PendingUploads>().AddSingleton<UploadEventPublisher>().AddSingleton<UploadFinisher>();
         services.AddSingleton<UploadEventEraser>().AddSingleton<PendingUploadService>();
         services.AddHostedService(provider => provider.GetRequiredService<PendingUploadService>());
+        services.Configure<OpenApiOptions>("v1", options => options.AddDocumentTransformer(DescribeEventAsync));
         return services;
+    }
+
+    private static Task DescribeEventAsync(
+        OpenApiDocument document, OpenApiDocumentTransformerContext context, CancellationToken cancellationToken)
+    {
+        const string id = "originalStored";
+        document.Webhooks ??= new Dictionary<string, IOpenApiPathItem>();
+        document.Webhooks[id] = WebhookPayloadDescription.Describe(
+            id, "An upload is stored, and its sizes are prepared", "the upload's webhook",
+            RecordSchemas.GetSchema(document, typeof(OriginalEventDto)));
+        return Task.CompletedTask;
     }
 }

@@ -1,6 +1,5 @@
 using Microsoft.OpenApi;
 using Millrace.Core.Webhooks;
-using Millrace.Edge.UploadEvents;
 using Millrace.Web.OpenApi;
 using static Millrace.Web.OpenApi.Schemas;
 
@@ -14,16 +13,13 @@ internal static class WebhookPayloadDescription
         ["jobFinished"] = Describe(
             "jobFinished", "A job has finished", "the job's webhook",
             document.AddSchema("WebhookEvent", DescribeEvent(WebhookEvents.OfJobs, DescribeJob()))),
-        ["originalStored"] = Describe(
-            "originalStored", "An upload is stored, and its sizes are prepared", "the upload's webhook",
-            RecordSchemas.GetSchema(document, typeof(OriginalEventDto))),
         ["budgetReached"] = Describe(
             "budgetReached", "80% or 100% of a monthly budget is used", "the endpoints that list the event type",
             document.AddSchema(
                 "BudgetEvent", DescribeEvent(WebhookEvents.All.Except(WebhookEvents.OfJobs), DescribeAlert()))),
     };
 
-    private static OpenApiPathItem Describe(string id, string summary, string receiver, IOpenApiSchema body)
+    public static OpenApiPathItem Describe(string id, string summary, string receiver, IOpenApiSchema body)
     {
         var item = new OpenApiPathItem();
         item.AddOperation(HttpMethod.Post, new OpenApiOperation
