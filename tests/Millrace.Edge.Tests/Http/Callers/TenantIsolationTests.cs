@@ -180,7 +180,8 @@ public sealed class TenantIsolationTests
         {
             using var answer = await SendAsync(server, call, key);
 
-            var isAllowed = scope.HasFlag(call.Route is Preview or Prepare ? call.Scope | KeyScopes.Convert : call.Scope);
+            var converts = call.Route is Preview or Prepare;
+            var isAllowed = scope.HasFlag(converts ? call.Scope | KeyScopes.Convert : call.Scope);
             Assert.Equal((call, !isAllowed), (call, answer.StatusCode == HttpStatusCode.Forbidden));
             if (isAllowed) continue;
             Assert.Contains("insufficient_scope", answer.Headers.WwwAuthenticate.ToString(), StringComparison.Ordinal);
