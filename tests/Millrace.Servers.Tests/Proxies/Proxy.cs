@@ -19,7 +19,6 @@ internal sealed class Proxy : IAsyncDisposable
     private readonly ProxySample _sample;
     private readonly SampleInstaller _installer;
     private readonly HttpClient _client;
-    private readonly Uri _address;
     private ServerProcess? _process;
 
     private Proxy(ProxySample sample, Upstream upstream)
@@ -28,12 +27,14 @@ internal sealed class Proxy : IAsyncDisposable
         (_sample, Upstream) = (sample, upstream);
         _installer = new SampleInstaller(_folder, port, port + 1, upstream.Authority);
         var scheme = sample is ProxySample.CachingNginx or ProxySample.CachingVarnish ? "http" : "https";
-        _address = new Uri($"{scheme}://127.0.0.1:{port}");
+        Address = new Uri($"{scheme}://127.0.0.1:{port}");
         var handler = new SocketsHttpHandler { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
             certificate is X509Certificate2 sent && sent.ExportCertificatePem() == ReadCertificate();
         _client = new HttpClient(handler) { Timeout = Wait.DefaultTimeout };
     }
+
+    public Uri Address { get; }
 
     public Upstream Upstream { get; }
 
@@ -63,7 +64,7 @@ internal sealed class Proxy : IAsyncDisposable
     public async Task<ProxyResponse> SendAsync(
         HttpMethod method, string target, params (string Name, string Value)[] headers)
     {
-        using var request = new HttpRequestMessage(method, Upstream.ExactUrl(_address, target));
+        using var request = new HttpRequestMessage(method, Upstream.ExactUrl(Address, target));
         request.Version = HttpVersion;
         request.Headers.Host = SampleInstaller.Host;
         request.Headers.Add("User-Agent", UserAgent);
@@ -105,7 +106,7 @@ internal sealed class Proxy : IAsyncDisposable
         {
             Environment = { ["XDG_CONFIG_HOME"] = _folder.Path, ["XDG_DATA_HOME"] = _folder.Path },
         };
-        _process = new($"{_sample}", start, LogPath) { Ports = [_address.Port] };
+        _process = new($"{_sample}", start, LogPath) { Ports = [Address.Port] };
         return _process.StartAsync(Cancel);
     }
 }
