@@ -149,6 +149,7 @@ browser() { node_packages tests/Millrace.Servers.Tests/Pages/browser; }
 identity_provider() { node_packages tests/Millrace.WebConsole.Tests/Access/provider; }
 url_builders() { node_packages tests/Millrace.Servers.Tests/Dialects/builders; }
 typescript_tools() { node_packages clients/typescript; }
+upload_example() { node_packages examples/uploads; }
 node_packages() {
   local folder=$1
   check_node
@@ -158,4 +159,5 @@ node_packages() {
 
 install_test_dependencies() {
   engines; webhook_verifier; dynalite; azurite; browser; identity_provider; url_builders; typescript_tools
+  upload_example
 }

@@ -40,6 +40,7 @@ lint_javascript() {
   mapfile -t scripts < <(git ls-files --cached --others --exclude-standard '*.js' '*.mjs' '*.cjs' |
     grep -vxFf tests/unchecked-javascript)
   [ ${#scripts[@]} != 0 ] || return 0
+  upload_example
   "$tools/node_modules/.bin/eslint" --config "$tools/eslint.config.js" --max-warnings 0 "${scripts[@]}"
   mapfile -t sources < <(printf '%s\n' "${scripts[@]}" | grep -v '^tests/')
   [ ${#sources[@]} = 0 ] || "$tools/node_modules/.bin/tsc" --allowJs --checkJs --strict --noEmit --target es2023 \
