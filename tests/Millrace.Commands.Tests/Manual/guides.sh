@@ -12,8 +12,8 @@ run() {
   for sample in $samples; do echo "== $sample"; . "$sample"; rm "$sample"; done
 }
 
-# Other tests run this page.
-skip cdn
+# Other tests run this page and this example.
+skip cdn; skip uploads npm
 # These blocks need apt or a region.
 skip formats apt-get; skip video apt-get; skip many-tenants --management
 
@@ -28,7 +28,7 @@ API_KEY=$(cat api.key) SIGNING_KEY=$(jq -r .key pair.json) SIGNING_SALT=$(jq -r 
 export API_KEY SIGNING_KEY SIGNING_SALT
 millrace originals import photos --key-file api.key
 for page in image-urls signing sources presets-and-watermarks responsive-images formats convert-a-file \
-  jobs-and-webhooks budgets caching originals trash; do run $page; done
+  jobs-and-webhooks budgets caching originals uploads trash; do run $page; done
 
 # A second tenant.
 millrace tenants create --name Acme --plan standard --data data
