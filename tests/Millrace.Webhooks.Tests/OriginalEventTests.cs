@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Millrace.Core.Api;
 using Millrace.Core.Webhooks;
-using Millrace.Testing;
 using Millrace.Webhooks.Sending;
 
 namespace Millrace.Webhooks.Tests;

@@ -39,7 +39,8 @@ public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
     public async Task<UploadId?> CreateAsync(
         string tenant, string urlHash, long length, UnfinishedUpload upload, long? storedBytesMax)
     {
-        var id = new UploadId(time.GetUtcNow() + Lifetime, urlHash, Guid.NewGuid(), length);
+        var now = time.GetUtcNow();
+        var id = new UploadId(now + Lifetime, urlHash, Guid.CreateVersion7(now), length);
         var (key, none) = (GetKey(tenant, id), CancellationToken.None);
 
         // The record is stored first, so that concurrent creations count each other.

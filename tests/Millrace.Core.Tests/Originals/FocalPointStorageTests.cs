@@ -1,4 +1,3 @@
-using Millrace.Core.Originals;
 using Millrace.Imaging.Transforms;
 using Millrace.Originals;
 using static Millrace.Core.Tests.Originals.LibraryHarness;

@@ -151,7 +151,7 @@ public static partial class TransformParameters
             "Breaks a text into lines of at most this width, and aligns them to the side of watermark-gravity. Like "
             + "the size of the text, the width is not multiplied by dpr.",
             "0 (no wrapping)", "80%", SetWatermark<Extent>((w, v) => w with { Wrap = v }),
-            t => WatermarkValues.Format(t.Watermark?.Wrap ?? default)),
+            t => WatermarkValues.Format(t.Watermark?.Wrap)),
     ];
 
     private static TransformParameter[] CreateEncoderParameters() =>

@@ -26,7 +26,8 @@ internal static class WatermarkValues
     public static ParameterValue<Extent> Wrap { get; } = new(
         "a number of pixels (1 to 65535), a percentage of the output width (0.01% to 1000%), or 0", Read);
 
-    public static string? Format(Extent wrap) => wrap.Value == 0 ? null : TransformSerializer.Length(wrap);
+    public static string? Format(Extent? wrap) =>
+        wrap is { Value: not 0 } width ? TransformSerializer.Length(width) : null;
 
     public static string? Format(WatermarkSize? size) => size switch
     {

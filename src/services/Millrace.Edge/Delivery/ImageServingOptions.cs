@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.ComponentModel.DataAnnotations;
 using Millrace.Core.Identity;
 using Millrace.Edge.Delivery.Owners;
-using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Signing;

@@ -15,10 +15,10 @@ internal sealed class SessionGate(
     RequestDelegate next, ConsoleEnvironment environment, ConsoleOptions options, IHostApplicationLifetime lifetime)
 {
     // Operators have their own slots, so that tenants cannot lock them out.
-    private readonly ConcurrencyLimiter _operatorSlots = new(new() { PermitLimit = options.ConnectionsMax });
-    private readonly ConcurrencyLimiter _tenantSlots = new(new() { PermitLimit = options.ConnectionsMax });
+    private readonly PartitionedRateLimiter<Visitor> _slots = Limit(IsOperator, options.ConnectionsMax, lifetime);
 
-    private readonly PartitionedRateLimiter<Visitor> _ownerSlots = LimitOwners(
+    private readonly PartitionedRateLimiter<Visitor> _ownerSlots = Limit(
+        visitor => (IsOperator(visitor), visitor.User?.ToString()),
         environment.IsOpen ? options.ConnectionsMax : options.ConnectionsMax / 10, lifetime);
 
     public Task InvokeAsync(HttpContext context)
@@ -35,7 +35,7 @@ internal sealed class SessionGate(
     private IResult RedirectToHome(HttpRequest request, Visitor visitor) => Results.Redirect(
         $"{request.PathBase}/" + (visitor.User is null && !environment.IsOpen
             ? SiteMap.GetSignInUrl("")
-            : SiteMap.GetHome(isOperator: !environment.IsOpen && visitor.User?.Operator is not null)));
+            : SiteMap.GetHome(isOperator: !environment.IsOpen && IsOperator(visitor))));
 
     private static IResult Challenge(HttpRequest request) =>
         SiteMap.IsForwarded(request.Path) || request.Path.StartsWithSegments(SiteMap.CircuitPath)
@@ -52,7 +52,7 @@ internal sealed class SessionGate(
             return;
         }
         using var ownerSlot = _ownerSlots.AttemptAcquire(visitor);
-        using var slot = (visitor.User?.Operator is null ? _tenantSlots : _operatorSlots).AttemptAcquire();
+        using var slot = _slots.AttemptAcquire(visitor);
         if (lifetime.ApplicationStopping.IsCancellationRequested || !ownerSlot.IsAcquired || !slot.IsAcquired)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
@@ -62,12 +62,14 @@ internal sealed class SessionGate(
     }
 
     // A tenant can create any number of keys, so its keys share one quota.
-    private static PartitionedRateLimiter<Visitor> LimitOwners(int circuitsMax, IHostApplicationLifetime lifetime)
+    private static bool IsOperator(Visitor visitor) => visitor.User?.Operator is not null;
+
+    private static PartitionedRateLimiter<Visitor> Limit<TKey>(
+        Func<Visitor, TKey> getKey, int circuitsMax, IHostApplicationLifetime lifetime)
+        where TKey : notnull
     {
-        var limiter = PartitionedRateLimiter.Create<Visitor, (bool IsOperator, string? Name)>(
-            visitor => RateLimitPartition.GetConcurrencyLimiter(
-                (visitor.User?.Operator is not null, visitor.User?.ToString()),
-                _ => new() { PermitLimit = circuitsMax }));
+        var limiter = PartitionedRateLimiter.Create<Visitor, TKey>(visitor =>
+            RateLimitPartition.GetConcurrencyLimiter(getKey(visitor), _ => new() { PermitLimit = circuitsMax }));
         lifetime.ApplicationStopped.Register(limiter.Dispose);
         return limiter;
     }
