@@ -48,7 +48,7 @@ public sealed class FootprintTests
         var assemblies = maps.Where(line => line.EndsWith(".dll", StringComparison.Ordinal))
             .Select(line => Path.GetFileName(line)).ToHashSet();
         Assert.Contains("Millrace.Edge.dll", assemblies);
-        Assert.Empty(assemblies.Where(name => Unused.Any(unused => name.StartsWith(unused, StringComparison.Ordinal))));
+        Assert.DoesNotContain(assemblies, name => Unused.Any(part => name.StartsWith(part, StringComparison.Ordinal)));
     }
 
     // The runtime is told the limit, but nothing enforces it, so the test also measures what Linux could not evict.
