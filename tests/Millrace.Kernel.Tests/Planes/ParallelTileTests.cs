@@ -1,6 +1,5 @@
 using System.Globalization;
 using Millrace.Imaging.Conversions;
-using Millrace.Imaging.Routes;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Testing;
 using Millrace.Worker.Kernels;
@@ -30,7 +29,7 @@ public sealed class ParallelTileTests
     }
 
     [Fact]
-    public async Task Grid_WithIdleProcessorsAndCorruptTile_StopsAllThreadsAndLeavesTheFastPath()
+    public async Task Grid_WithIdleProcessorsAndCorruptTile_IsDamaged()
     {
         await using var kernel = await StartAsync();
         var damaged = Grid.ToArray();
@@ -40,7 +39,7 @@ public sealed class ParallelTileTests
 
         var outcome = await ConvertAsync(kernel, damaged, idleProcessors: 3);
 
-        Assert.NotEqual(RouteReason.None, outcome.Image?.Route?.Scaling);
+        Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
 
     private static Task<KernelProcess> StartAsync() =>

@@ -87,8 +87,10 @@ internal static class ExternalCodecs
     /// <summary>Returns the image in a form that libvips can load. The caller must dispose the result.</summary>
     /// <param name="framesUsed">The maximum number of frames that the transform uses.</param>
     /// <param name="pages">The frames that a still result uses. A decoded image contains only these.</param>
+    /// <param name="keepsDamaged">Whether to accept a partially decoded HEIC.</param>
     /// <exception cref="ImageDecodeException">The image cannot be decoded.</exception>
-    public static SourceFile Open(SourceFile file, int framesUsed, (int First, int Count)? pages = null)
+    public static SourceFile Open(
+        SourceFile file, int framesUsed, (int First, int Count)? pages = null, bool keepsDamaged = false)
     {
         if (file.Pixels is not null) return file.Share(file.Header);
         var (bytes, header) = (file.Bytes, file.Header);
@@ -99,7 +101,7 @@ internal static class ExternalCodecs
         if (IsReadByLibvips(bytes, header.Format, frames)) return new(bytes, header);
         try
         {
-            return Decode(bytes, header, frames);
+            return Decode(bytes, header, frames, keepsDamaged);
         }
         catch (Exception exception) when (exception is InvalidDataException or ArgumentException or OverflowException
             or IndexOutOfRangeException or NotSupportedException or IOException)
@@ -131,19 +133,21 @@ internal static class ExternalCodecs
         _ => format.Info().HasVipsLoader,
     };
 
-    private static SourceFile Decode(byte[] bytes, ImageHeader header, FrameRange frames) => header.Format switch
-    {
-        _ when header.Format.IsVideo() => throw ImageDecodeException.Unsupported("A video can only be the source."),
-        _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
-        ImageFormat.Png => AnimatedPng.Decode(bytes, frames),
-        ImageFormat.Avif => AnimatedAvif.Decode(bytes, header, frames),
-        ImageFormat.Heic => HeicDecoder.Decode(bytes, header),
-        ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
-        ImageFormat.Bmp => BmpReader.Decode(bytes),
-        ImageFormat.Ico => IconDecoder.Decode(bytes, header),
-        ImageFormat.Psd => PsdDecoder.Decode(bytes),
-        _ => throw new ArgumentOutOfRangeException(nameof(header), header.Format, null),
-    };
+    private static SourceFile Decode(byte[] bytes, ImageHeader header, FrameRange frames, bool keepsDamaged) =>
+        header.Format switch
+        {
+            _ when header.Format.IsVideo() =>
+                throw ImageDecodeException.Unsupported("A video can only be the source."),
+            _ when !CanRead(header.Format) => throw CreateUnavailableError(header.Format),
+            ImageFormat.Png => AnimatedPng.Decode(bytes, frames),
+            ImageFormat.Avif => AnimatedAvif.Decode(bytes, header, frames),
+            ImageFormat.Heic => HeicDecoder.Decode(bytes, header, keepsDamaged),
+            ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
+            ImageFormat.Bmp => BmpReader.Decode(bytes),
+            ImageFormat.Ico => IconDecoder.Decode(bytes, header),
+            ImageFormat.Psd => PsdDecoder.Decode(bytes),
+            _ => throw new ArgumentOutOfRangeException(nameof(header), header.Format, null),
+        };
 
     private static void RenderSample(ReadOnlySpan<byte> sample, ImageFormat format)
     {

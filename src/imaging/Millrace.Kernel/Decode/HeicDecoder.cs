@@ -22,7 +22,17 @@ internal static unsafe class HeicDecoder
 
     /// <summary>Decodes the primary image.</summary>
     /// <param name="header">The probed header, which limits the number of pixels to decode.</param>
-    public static SourceFile Decode(byte[] bytes, ImageHeader header)
+    /// <param name="keepsDamaged">Whether to accept an image with missing blocks.</param>
+    public static SourceFile Decode(byte[] bytes, ImageHeader header, bool keepsDamaged)
+    {
+        var incomplete = De265Memory.IncompletePictures;
+        var file = DecodePrimary(bytes, header);
+        if (keepsDamaged || De265Memory.IncompletePictures == incomplete) return file;
+        file.Dispose();
+        throw ImageDecodeException.Damaged("HEIC");
+    }
+
+    private static SourceFile DecodePrimary(byte[] bytes, ImageHeader header)
     {
         // libheif transforms the subsampled planes, which is faster, but correct only for even dimensions. Version 1.15
         // cannot mirror more than 8 bits.

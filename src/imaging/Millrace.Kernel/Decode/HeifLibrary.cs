@@ -47,7 +47,7 @@ internal static unsafe partial class HeifLibrary
         if (SystemLibrary.Load(Library) == 0) return;
         SystemLibrary.CheckVersion(Version, oldest: new(1, 13), tooNew: new(2, 0));
         heif_init(0);
-        De265Memory.ClearOnAllocation();
+        De265Memory.Install();
         CanDecode = heif_have_decoder_for_format(Hevc) != 0;
         CanEncode = heif_have_encoder_for_format(Hevc) != 0;
     }

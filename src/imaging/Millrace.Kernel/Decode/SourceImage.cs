@@ -26,6 +26,7 @@ internal sealed class SourceImage : IDisposable
     private readonly bool _scalesWebp;
     private readonly UnreadRows _unread;
     private Image? _opened;
+    private bool _hasUncheckedTiles;
 
     private SourceImage(
         SourceFile file, SourceNormalizer prepared, string failOn, Image opened, double scale, Transform transform,
@@ -35,6 +36,7 @@ internal sealed class SourceImage : IDisposable
         (_file, _prepared, _failOn) = (file, prepared, failOn);
         (_header, _opened, _scale) = (header, opened, scale);
         _unread = new(header);
+        _hasUncheckedTiles = AvifGrid.IsPrimaryUsed(file, transform);
         Frames = several ? Math.Max(1, opened.Height / opened.PageHeight) : 1;
         _pixels = Frames == 1 ? pixels : null;
         Orientation = transform.AutoOrient && Frames == 1 ? GetOrientation(opened) : Upright;
@@ -105,7 +107,7 @@ internal sealed class SourceImage : IDisposable
     public static SourceImage Open(
         SourceFile source, Transform transform, int framesUsed, DecodeCache? pixels = null, bool keepsDamaged = false)
     {
-        var file = ExternalCodecs.Open(source, framesUsed, transform.GetPageRange(source.Header));
+        var file = ExternalCodecs.Open(source, framesUsed, transform.GetPageRange(source.Header), keepsDamaged);
         var header = file.Header;
         var several = header.Format is ImageFormat.Gif or ImageFormat.Webp && framesUsed > 1;
         // The intermediate file of an animated PNG can have fewer frames, because identical frames are merged.
@@ -153,7 +155,10 @@ internal sealed class SourceImage : IDisposable
     public Image Read(int width, int height)
     {
         var scale = GetLoadScale(width, height);
-        return _pixels?.Read(scale, () => Decode(scale)) ?? (IsPageSelection ? ReadWhole() : Stream(scale));
+        if (_pixels?.Read(scale, () => Decode(scale)) is not { } verified)
+            return IsPageSelection ? ReadWhole() : Stream(scale);
+        _hasUncheckedTiles = false;
+        return verified;
     }
 
     /// <summary>
@@ -188,6 +193,8 @@ internal sealed class SourceImage : IDisposable
         if (_failOn == Tolerant) return;
         _unread.Read();
         DecoderWarnings.Check();
+        if (_hasUncheckedTiles) AvifGrid.Verify(_file.Bytes, _header);
+        _hasUncheckedTiles = false;
     }
 
     /// <summary>Records that another decoder has read all rows, so that they are not decoded again.</summary>

@@ -32,6 +32,12 @@ internal static unsafe class De265Decoder
     /// <param name="skipsFilters">Whether to skip the two filters that smooth the decoded blocks.</param>
     public static bool Decode(HeifTile tile, bool skipsFilters, TileConsumer consumer)
     {
+        var incomplete = De265Memory.IncompletePictures;
+        return RunDecoder(tile, skipsFilters, consumer) && De265Memory.IncompletePictures == incomplete;
+    }
+
+    private static bool RunDecoder(HeifTile tile, bool skipsFilters, TileConsumer consumer)
+    {
         var context = ((delegate* unmanaged<nint>)Find("de265_new_decoder"))();
         if (context == 0) return false;
         try

@@ -57,11 +57,25 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
 
         bool Decode(HeifTile tile, TileConsumer consumer) =>
             header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, consumer)
-            : HevcDecoder.IsWorking ? HevcDecoder.Decode(tile, skipsFilters, pixelsMax, consumer)
-            : De265Decoder.Decode(tile, skipsFilters, consumer);
+            : DecodeHevc(tile, skipsFilters, pixelsMax, consumer);
 
         bool Add(DecodedTile tile) =>
             tile.Bits == 8 && (assembler ??= CreateAssembler(tile, framing))?.Add(tile) == true;
+    }
+
+    // FFmpeg does not report a slice that ends early, so libde265 decides if there is a sign of one. A slice never ends
+    // with a zero byte.
+    private static bool DecodeHevc(HeifTile tile, bool skipsFilters, long pixelsMax, TileConsumer consumer)
+    {
+        if (!HevcDecoder.IsWorking || tile.Data.Span is [.., 0])
+            return De265Decoder.Decode(tile, skipsFilters, consumer);
+        var isDoubtful = false;
+        var isConsumed = HevcDecoder.Decode(tile, skipsFilters, pixelsMax, decoded =>
+        {
+            isDoubtful = HevcDecoder.HasBlankBlock(decoded);
+            return !isDoubtful && consumer(decoded);
+        });
+        return isDoubtful ? De265Decoder.Decode(tile, skipsFilters, consumer) : isConsumed;
     }
 
     // Checks the declared depth, so that deep images are not decoded twice.

@@ -12,6 +12,16 @@ internal static unsafe class HevcDecoder
     // FFmpeg rounds the width up to a multiple of 64 before it applies the limit, which matters for a small image.
     private const int PixelLimitMin = 512 * 512;
 
+    // The smallest coding tree block.
+    private const int BlockSide = 16;
+
+    // A truncated slice would be decoded as noise to the end of the picture. If it continues with ones instead, the
+    // arithmetic decoder soon finds an end code and leaves blank blocks. A complete slice never reads these bytes.
+    private const int GuardBytes = 64 * 1024;
+
+    // The types of NAL units below this one are slices.
+    private const int FirstNonSliceType = 32;
+
     /// <summary>Whether FFmpeg is loaded and has decoded the test image.</summary>
     public static bool IsWorking { get; private set; }
 
@@ -42,6 +52,25 @@ internal static unsafe class HevcDecoder
         }
     }
 
+    /// <summary>
+    /// Returns whether a block starts with zero in Y and Cb, like those that FFmpeg has not decoded. No color has these
+    /// values, but black in a grayscale image does.
+    /// </summary>
+    public static bool HasBlankBlock(DecodedTile tile)
+    {
+        var component = tile.ChromaFormat == 0 ? 0 : 1;
+        var (across, down) = tile.GetSampling(component);
+        for (var y = 0; y < tile.Height; y += BlockSide)
+        {
+            var row = tile.GetRow(component, y / down);
+            for (var x = 0; x < tile.Width; x += BlockSide)
+            {
+                if (row[x / across] == 0 && tile.GetRow(0, y)[x] == 0) return true;
+            }
+        }
+        return false;
+    }
+
     // By default, the decoder conceals errors, and crops the left edge only to an aligned address.
     private static bool Open(nint context, nint codec, bool skipsFilters, long pixelsMax) =>
         av_opt_set(context, "threads", "1", 0) >= 0 && av_opt_set(context, "err_detect", "explode", 0) >= 0
@@ -54,14 +83,19 @@ internal static unsafe class HevcDecoder
     private static bool Fill(Packet* packet, HeifTile tile)
     {
         var stream = new ArrayBufferWriter<byte>(1 + (2 * tile.Configuration.Length) + tile.Data.Length);
-        if (!HevcUnits.Read(tile, Append) || av_new_packet(packet, stream.WrittenCount) < 0) return false;
-        stream.WrittenSpan.CopyTo(new(packet->Data, packet->Size));
+        var slicesEnd = 0;
+        if (!HevcUnits.Read(tile, Append) || av_new_packet(packet, stream.WrittenCount + GuardBytes) < 0) return false;
+        var data = new Span<byte>(packet->Data, packet->Size);
+        stream.WrittenSpan[..slicesEnd].CopyTo(data);
+        data.Slice(slicesEnd, GuardBytes).Fill(byte.MaxValue);
+        stream.WrittenSpan[slicesEnd..].CopyTo(data[(slicesEnd + GuardBytes)..]);
         return true;
 
         bool Append(ReadOnlySpan<byte> unit)
         {
             stream.Write<byte>([0, 0, 1]);
             stream.Write(unit);
+            if (unit[0] >> 1 < FirstNonSliceType) slicesEnd = stream.WrittenCount;
             return true;
         }
     }

@@ -30,6 +30,24 @@ public static class HeifItems
     public static bool HasThumbnail(ReadOnlySpan<byte> bytes) =>
         ReadReferences(bytes).Exists(one => one.Kind == "thmb");
 
+    /// <summary>
+    /// Returns the AV1 tiles of the primary image and of its first auxiliary image, which is usually alpha. The list
+    /// is empty if there is no grid, or if an item is not stored in one piece.
+    /// </summary>
+    public static List<ReadOnlyMemory<byte>> ReadAv1Tiles(byte[] bytes)
+    {
+        var grids = FindIds(bytes, "grid"u8);
+        if (grids.Count == 0 || ReadPrimaryId(bytes) is not { } primary) return [];
+        if (HeifLocations.Read(bytes) is not { } locations) return [];
+        var references = ReadReferences(bytes);
+        var auxiliary = references.Where(one => one.Kind == "auxl" && one.To.Contains(primary));
+        grids.IntersectWith(auxiliary.Select(one => one.From).Take(1).Append(primary));
+        var tiles = FindIds(bytes, "av01"u8);
+        tiles.IntersectWith(
+            references.Where(one => one.Kind == "dimg" && grids.Contains(one.From)).SelectMany(one => one.To));
+        return [.. tiles.Select(id => locations.Find(id).GetValueOrDefault())];
+    }
+
     /// <summary>Returns the body of a child of the meta box, or an empty span if there is none.</summary>
     internal static ReadOnlySpan<byte> FindBox(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> kind) =>
         AvifHeader.TryFind(bytes, "meta"u8, out var meta) && meta.Length >= 4
