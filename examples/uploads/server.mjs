@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { env } from "node:process";
 import { text } from "node:stream/consumers";
+import { setTimeout } from "node:timers/promises";
 import { URL } from "node:url";
 import { Webhook } from "standardwebhooks";
 
@@ -55,7 +56,10 @@ async function receiveEvent(request) {
 async function eraseSeller() {
   const prefix = `sellers/${seller}/`;
   let step = await callMillrace("originals:erase", { prefix });
-  while (!step.complete) step = await callMillrace("originals:erase", { prefix, cursor: step.cursor });
+  while (!step.complete) {
+    if (step.waitingFor) await setTimeout(2000);
+    step = await callMillrace("originals:erase", { prefix, cursor: step.next });
+  }
   photos.clear();
 }
 
