@@ -8,7 +8,7 @@ namespace Millrace.Webhooks.Tests;
 
 public sealed class OriginalEventTests : IDisposable
 {
-    private const string Body = """{"type":"original.stored","data":{"path":"sellers/4/a.jpg"}}""";
+    private const string Body = """{"type":"original.stored","data":{"path":"sellers/4/a.jpg","sha256":"ab"}}""";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("millrace-webhooks-");
 
@@ -32,7 +32,7 @@ public sealed class OriginalEventTests : IDisposable
         Assert.Equal(("/hook/photos?token=secret", Body), (heard.Path, Encoding.UTF8.GetString(heard.Body)));
         Assert.Equal(("original.stored", "delivered"), (shown.Type, shown.State));
         Assert.Equal(receiver.Url + "/photos", shown.Endpoint);
-        Assert.Equal("sellers/4/a.jpg", stored.GetOriginalPath());
+        Assert.Equal(("sellers/4/a.jpg", "ab"), stored.GetOriginal());
     }
 
     [Fact]

@@ -45,6 +45,37 @@ public sealed class ErasureTests
     }
 
     [Theory]
+    [InlineData(5, 404)]
+    [InlineData(7, 200)]
+    public async Task Erase_OfAJobsWatermark_RemovesTheJobUnlessACopyRemains(int logo, int status)
+    {
+        await using var server = await OriginalsServer.StartAsync();
+        await server.PutAsync("sellers/4/mark.png", 7);
+        await server.PutAsync("logo.png", logo);
+        await server.PutAsync("card.png", 1);
+        var job = await RunJobAsync(server, "card.png", "sellers/4/mark.png");
+
+        Assert.Equal(200, (await EraseAsync(server, Seller)).Status);
+
+        Assert.Equal(status, (await server.SendAsync("GET", job + "/result")).Status);
+        Assert.Equal(status == 200, FindImages(server, 7).Any());
+    }
+
+    [Fact]
+    public async Task Erase_KeepsTheJobOfACopyInTheTrash()
+    {
+        await using var server = await OriginalsServer.StartAsync();
+        await server.PutAsync("sellers/4/a.png", 1);
+        await server.PutAsync("sellers/42/a.png", 1);
+        var job = await RunJobAsync(server, "sellers/42/a.png");
+        await server.PutAsync("sellers/42/a.png", 2);
+
+        Assert.Equal(200, (await EraseAsync(server, Seller)).Status);
+
+        Assert.Equal(200, (await server.SendAsync("GET", job + "/result")).Status);
+    }
+
+    [Theory]
     [InlineData("""{"prefix": "sellers/4"}""")]
     [InlineData("""{"prefix": "/"}""")]
     [InlineData("""{"path": "sellers/4/"}""")]
@@ -241,17 +272,21 @@ public sealed class ErasureTests
         return jobs;
     }
 
-    private static async Task<string> RunJobAsync(OriginalsServer server, string path)
+    private static async Task<string> RunJobAsync(OriginalsServer server, string path, string? mark = null)
     {
-        var ticket = await SubmitAsync(server, path);
+        var ticket = await SubmitAsync(server, path, mark);
         await server.Keys.Server.ClaimAsync(ticket);
         await server.Keys.Server.EndAsync(ticket);
         return $"/v1/jobs/{ticket.Id}";
     }
 
-    private static async Task<Ticket> SubmitAsync(OriginalsServer server, string path)
+    private static async Task<Ticket> SubmitAsync(OriginalsServer server, string path, string? mark = null)
     {
-        var job = JsonContent.Create(new { source = "original:///" + path, transform = "width=1&format=webp" });
+        var (source, transform) = ("original:///" + path, "width=1&format=webp");
+        var job = mark is null
+            ? JsonContent.Create(new { source, transform })
+            : JsonContent.Create(
+                new { source, transform = transform + "&watermark=upload", watermarkSource = "original:///" + mark });
         Assert.Equal("202", (await server.SendAsync("POST", "/v1/jobs", job)).Outcome);
         return await server.Keys.Server.Queue.TakeAsync();
     }

@@ -50,7 +50,7 @@ internal sealed class EventServer(JobServer server) : IAsyncDisposable
     [
         .. GetKeys(WebhookKeys.Deliveries)
             .Select(key => WebhookSerializer.ReadDelivery(Store.Bytes(ObjectKey.Parse(key)))!)
-            .Where(delivery => delivery.GetOriginalPath() == path),
+            .Where(delivery => delivery.GetOriginal()?.Path == path),
     ];
 
     /// <summary>Returns the data of a path's only event, which must be scheduled for delivery.</summary>

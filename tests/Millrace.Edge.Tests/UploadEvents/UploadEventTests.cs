@@ -215,6 +215,19 @@ public sealed class UploadEventTests : IAsyncLifetime
         Assert.Single(_edge.GetDeliveries("b.png"));
     }
 
+    [Fact]
+    public async Task Erasure_OfAMovedOriginal_RemovesTheEventOfItsUpload()
+    {
+        await _edge.PutAsync(Notified);
+        await _edge.PutAsync("/v1/originals/b.png?webhook=here");
+        await _edge.PostAsync("move", new { source = "original:///a.png", path = "sellers/4/a.png" });
+
+        await _edge.PostAsync("erase", new { prefix = "sellers/4/" });
+
+        Assert.Empty(_edge.GetDeliveries());
+        Assert.Single(_edge.GetDeliveries("b.png"));
+    }
+
     private Task WorkUntilDeadOrDoneAsync(int step) => Wait.UntilAsync(
         async () =>
         {

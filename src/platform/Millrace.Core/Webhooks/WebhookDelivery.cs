@@ -62,9 +62,13 @@ public sealed record WebhookDelivery
     /// <summary><see cref="Endpoint"/> without a query, which can contain a credential.</summary>
     [JsonIgnore] public string EndpointLabel => Endpoint.Split('?')[0];
 
-    /// <summary>Returns the path that an <see cref="OriginalEvent"/> reports, or null for any other event.</summary>
-    public string? GetOriginalPath() =>
-        IsOriginalEvent ? JsonElement.Parse(Body!).GetProperty("data").GetProperty("path").GetString() : null;
+    /// <summary>Returns the file that an <see cref="OriginalEvent"/> reports, or null for any other event.</summary>
+    public (string Path, string Sha256)? GetOriginal()
+    {
+        if (!IsOriginalEvent) return null;
+        var data = JsonElement.Parse(Body!).GetProperty("data");
+        return (data.GetProperty("path").GetString()!, data.GetProperty("sha256").GetString()!);
+    }
 
     /// <summary>Returns a copy with the attempt appended to the log.</summary>
     public WebhookDelivery WithAttempt(WebhookAttempt one) => this with

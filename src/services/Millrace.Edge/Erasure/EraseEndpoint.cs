@@ -71,7 +71,8 @@ internal sealed record EraseOriginalsRequest : ActionRequest
     private Problem? CheckPrefix()
     {
         var isFolder = Prefix is [.. var folder, '/'] && OriginalPath.Check(folder) is null;
-        return isFolder ? null : Reject("prefix", "a folder that ends in a slash, such as sellers/42/");
+        if (isFolder) return null;
+        return Reject("prefix", "a folder such as sellers/42/, which ends in a slash but starts without one");
     }
 
     private static Problem Reject(string parameter, string allowed) =>

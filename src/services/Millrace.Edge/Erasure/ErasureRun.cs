@@ -62,16 +62,17 @@ internal sealed class ErasureRun
             hashes.Add(file.Original.Sha256);
             if (cursor is null) Count(file);
         }
+        var matcher = CreateMatcher(hashes);
         if (cursor is null)
         {
             var uploads = _libraries[0].Unfinished.ListAsync(_tenant, _canceled);
             _done = _done with
             {
                 Uploads = await uploads.CountAsync(upload => _selection.Matches(upload.Path), _canceled),
-                Events = await _erasers.Events.EraseAsync(_tenant, _selection.Matches, dryRun: true, _canceled),
+                Events = await _erasers.Events.EraseAsync(_tenant, matcher.MatchesAsync, dryRun: true, _canceled),
             };
         }
-        var jobs = await FindJobsAsync(hashes, cursor);
+        var jobs = await FindJobsAsync(matcher, cursor);
         return _done with { Jobs = jobs.Ids.Count, Next = jobs.Next, Complete = jobs.Next is null };
     }
 
@@ -88,7 +89,8 @@ internal sealed class ErasureRun
         {
             if (!await TryEraseFilesAsync(erasure)) return false;
         }
-        var events = await _erasers.Events.EraseAsync(_tenant, _selection.Matches, dryRun: false, _canceled);
+        var matcher = CreateMatcher(await ReadHashesAsync());
+        var events = await _erasers.Events.EraseAsync(_tenant, matcher.MatchesAsync, dryRun: false, _canceled);
         _done = _done with { Events = events };
         return true;
     }
@@ -111,7 +113,7 @@ internal sealed class ErasureRun
 
     private async Task<bool> TryEraseJobsAsync(string? cursor)
     {
-        var jobs = await FindJobsAsync(await ReadHashesAsync(), cursor);
+        var jobs = await FindJobsAsync(CreateMatcher(await ReadHashesAsync()), cursor);
         List<JobErasure> results = [];
         foreach (var id in jobs.Ids) results.Add(await _erasers.Jobs.EraseAsync(_tenant, id, _canceled));
         var isRunning = results.Contains(JobErasure.Running);
@@ -123,8 +125,11 @@ internal sealed class ErasureRun
         return isRunning ? Wait(RunningJob) : jobs.Next is null;
     }
 
-    private Task<JobMatches> FindJobsAsync(HashSet<string> hashes, string? cursor) =>
-        new JobSearch(_erasers.Store, _libraries[0], _tenant, _selection, hashes).FindAsync(cursor, _canceled);
+    private Task<JobMatches> FindJobsAsync(ErasureMatcher matcher, string? cursor) =>
+        new JobSearch(_erasers.Store, _tenant, matcher).FindAsync(cursor, _canceled);
+
+    private ErasureMatcher CreateMatcher(HashSet<string> hashes) =>
+        new(_libraries[0], _tenant, _selection, hashes, _canceled);
 
     private async Task<HashSet<string>> ReadHashesAsync()
     {

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
-using Millrace.Originals;
 
 namespace Millrace.Edge.Erasure;
 
@@ -11,13 +10,8 @@ namespace Millrace.Edge.Erasure;
 /// <param name="Next">The encoded ID of the last job that was examined, or null if no jobs follow.</param>
 internal sealed record JobMatches(IReadOnlyCollection<Guid> Ids, string? Next);
 
-/// <summary>
-/// Finds the jobs of erased originals: those that name a selected path, and those whose source has the same bytes, as
-/// when the original was moved later. A job that names a remaining copy belongs to that copy.
-/// </summary>
-/// <param name="hashes">The SHA-256 hashes of the erased files.</param>
-internal sealed class JobSearch(
-    IObjectStore store, OriginalLibrary library, string tenant, OriginalSelection selection, HashSet<string> hashes)
+/// <summary>Finds the jobs whose source or watermark is an erased original.</summary>
+internal sealed class JobSearch(IObjectStore store, string tenant, ErasureMatcher erased)
 {
     /// <summary>The number of records and sources that one page examines.</summary>
     public const int ObjectsMax = 4_000;
@@ -50,10 +44,8 @@ internal sealed class JobSearch(
         if (await _objects.GetRecordAsync(tenant, id, cancellationToken) is not { } record)
             return await HasErasedSourceAsync(id, cancellationToken);
         var path = OriginalPath.FromSource(record.SourceName ?? "");
-        if (path is not null && selection.Matches(path)) return true;
-        if (!hashes.Contains(record.Source.ContentHash)) return false;
-        var named = path is null ? null : await library.ResolveAsync(tenant, path, cancellationToken);
-        return named?.Sha256 != record.Source.ContentHash;
+        if (await erased.MatchesAsync(path, record.Source.ContentHash)) return true;
+        return record.Watermark is { } watermark && await erased.MatchesWatermarkAsync(watermark.ContentHash);
     }
 
     // A submission stores the source before the record.
@@ -61,6 +53,7 @@ internal sealed class JobSearch(
     {
         await using var source = await store.GetAsync(JobKeys.Source(tenant, id), null, cancellationToken);
         if (source is null) return false;
-        return hashes.Contains(Convert.ToHexStringLower(await SHA256.HashDataAsync(source.Content, cancellationToken)));
+        var hash = await SHA256.HashDataAsync(source.Content, cancellationToken);
+        return await erased.MatchesAsync(path: null, Convert.ToHexStringLower(hash));
     }
 }
