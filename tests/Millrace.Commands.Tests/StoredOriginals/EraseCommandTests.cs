@@ -19,6 +19,9 @@ public sealed class EraseCommandTests
         await Wait.UntilAsync(() => FindOnDisk(server, images).Count == images.Count, "all images are on the disk");
 
         await shop.RunAsync(2, "erase", "--prefix", "sellers/4", "--yes");
+        await shop.RunAsync(2, "erase", "sellers/4", "--yes");
+        var typo = await shop.RunAsync(0, "erase", "--prefix", "seller/4/", "--yes");
+        Assert.Contains("Nothing matches 'seller/4/'", typo, StringComparison.Ordinal);
         var refusal = await shop.RunAsync(1, "erase", "--prefix", "sellers/4/");
         var dryRun = await shop.RunAsync(0, "erase", "--prefix", "sellers/4/", "--dry-run");
         Assert.Equal(images.Keys, FindOnDisk(server, images));

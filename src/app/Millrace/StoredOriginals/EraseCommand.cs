@@ -17,6 +17,8 @@ internal static class EraseCommand
         Description = "Erase everything in this folder. It must end in a slash, as in sellers/42/.",
     };
 
+    private static readonly Erasure Nothing = new(0, 0, 0, 0, 0);
+
     public static Command Create() => Complete(
         new("erase", "Permanently removes originals, with their trash, cached results, jobs and upload URLs.")
         {
@@ -40,13 +42,22 @@ internal static class EraseCommand
         if (!call.Parsed.GetValue(DeletionGuard.Yes)) await ConfirmAsync(call, selected);
         HashSet<string> reported = [];
         var erased = await EraseAsync(call, selected, new() { OnWait = ReportWait });
-        Console.Out.WriteLine($"Erased {Describe(erased)}. The erasure of '{selected}' is complete.");
+        if (erased == Nothing) await ExplainNothingAsync(call, selected);
+        else Console.Out.WriteLine($"Erased {Describe(erased)}. The erasure of '{selected}' is complete.");
         return ExitCode.Done;
 
         void ReportWait(string waitingFor)
         {
             if (reported.Add(waitingFor)) Console.Error.WriteLine($"Waiting for {waitingFor}.");
         }
+    }
+
+    private static async Task ExplainNothingAsync(OriginalsConnection call, string selected)
+    {
+        var folder = selected + "/";
+        if (!selected.EndsWith('/') && await EraseAsync(call, folder, new() { DryRun = true }) != Nothing)
+            throw new UsageException($"Nothing was erased, because '{selected}' is a folder. Use --prefix {folder}.");
+        Console.Out.WriteLine($"Nothing matches '{selected}'. Unless you have erased it before, check its spelling.");
     }
 
     private static async Task ConfirmAsync(OriginalsConnection call, string selected)
