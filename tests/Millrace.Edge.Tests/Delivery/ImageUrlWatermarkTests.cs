@@ -50,6 +50,21 @@ public sealed class ImageUrlWatermarkTests
             + "&watermark2-wrap=50%", transform, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("a\tb\r\nc", ">a b\nc</span>")]
+    [InlineData("", null)]
+    [InlineData(" \u200B\n", null)]
+    public async Task Get_WithCaptionAsUsersTypeIt_DrawsWhatIsVisible(string title, string? drawn)
+    {
+        await using var server = await ImageUrlServer.StartAsync(Converters.Echo);
+
+        using var answer = await server.GetAsync($"/unsafe/w:10/cap:{Base64(title)}:0.5:20:fff:we{Photo}");
+
+        var transform = Uri.UnescapeDataString(await answer.TextAsync());
+        Assert.Contains(drawn ?? "width=10", transform, StringComparison.Ordinal);
+        Assert.Equal(drawn is not null, transform.Contains("watermark", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Get_WhenNoWatermarkIsConfigured_RejectsTheOption()
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Urls.Imgproxy;
@@ -19,14 +20,14 @@ internal static class Caption
     {
         var encoded = arguments.ReadNext();
         draft.Caption = null;
-        if (encoded.IsEmpty) return true;
-        if (SourceDecoder.FromBase64(encoded) is not { } text) return false;
+        if ((encoded.IsEmpty ? "" : SourceDecoder.FromBase64(encoded)) is not { } text) return false;
         var (width, size, position) = (0.9, 48, Gravity.Center);
         Color? color = null;
         if (!arguments.ReadNumber(ref width, 0.01, Transform.SideMax)) return false;
         if (!arguments.ReadInteger(ref size, 1, SizeMax)) return false;
         if (!OptionArguments.TryParseHexColor(arguments.ReadNext(), ref color)) return false;
         if (!arguments.ReadGravity(ref position, takesSmart: false)) return false;
+        if (text.All(IsInvisible)) return true;
         var markup = ToMarkup(text, size, color ?? default);
         draft.Caption = new(Watermark.Text + markup) { Wrap = OptionArguments.ToOffset(width), Gravity = position };
         return WatermarkValues.IsDrawable(markup);
@@ -46,9 +47,15 @@ internal static class Caption
         return ImageUrlError.Create(Name, "", $"at most {Watermark.CountMax} watermarks, including the caption");
     }
 
+    private static bool IsInvisible(char letter) =>
+        char.IsWhiteSpace(letter)
+        || char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.Format;
+
+    private static char ReplaceControl(char letter) => char.IsControl(letter) && letter != '\n' ? ' ' : letter;
+
     private static string ToMarkup(string text, int size, Color color)
     {
-        var escaped = text
+        var escaped = string.Concat(text.ReplaceLineEndings("\n").Select(ReplaceControl))
             .Replace("&", "&amp;", StringComparison.Ordinal)
             .Replace("<", "&#60;", StringComparison.Ordinal);
         var hex = Convert.ToHexStringLower([color.Red, color.Green, color.Blue]);
