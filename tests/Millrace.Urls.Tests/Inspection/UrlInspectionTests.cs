@@ -102,6 +102,24 @@ public sealed class UrlInspectionTests
         Assert.True(Explain(url, null).Valid);
     }
 
+    [Theory]
+    [InlineData("original:///a.jpg", "/unsafe/")]
+    [InlineData("original:///public/a.jpg", "/public/unsafe/")]
+    [InlineData("a.jpg", "/public/unsafe/")]
+    public void Locate_ForASource_SelectsAMountThatCanNameIt(string source, string start)
+    {
+        var mounts = DialectMount.CreateAll(
+        [
+            new() { Name = "imgproxy" },
+            new() { Name = "imgproxy", PathPrefix = "/public", BaseUrl = "original:///public/" },
+        ]);
+        var dialects = mounts.Select(mount => new OwnerDialect(mount, mount.Apply(ImageUrlRules.Default), _ => true));
+
+        var location = UrlSigner.Locate(new() { Source = source }, new("", Signing, [.. dialects]), null, out _);
+
+        Assert.StartsWith(start, location!.Target, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void SignAndExplain_WithRandomUrls_NeverThrowAndAgree()
     {

@@ -76,8 +76,9 @@ public static class UrlSigner
 
     private static UrlLocation? Build(SignUrlRequest request, UrlOwner owner, UrlLocation at, out string? error)
     {
-        var found = owner.Dialects.FirstOrDefault(each => each.Mount.Dialect == UrlDialects.Default
+        var served = owner.Dialects.Where(each => each.Mount.Dialect == UrlDialects.Default
             && each.Mount.Matches(at.Host, each.Mount.PathPrefix + "/"));
+        var found = served.OrderBy(each => IsOutside(request.Source!, each.Rules.BaseUrl)).FirstOrDefault();
         if (found is null)
         {
             error = "No imgproxy URLs are served at this host name. Pass a URL of a served dialect as 'url'.";
@@ -93,6 +94,10 @@ public static class UrlSigner
             .Replace(":", found.Rules.ArgumentSeparator, StringComparison.Ordinal);
         return at with { Target = $"{found.Mount.PathPrefix}/unsafe/{path}plain/{EscapeSource(request.Source!)}" };
     }
+
+    // A mount would append such a source to its base URL.
+    private static bool IsOutside(string source, string baseUrl) =>
+        source.Contains("://", StringComparison.Ordinal) && !source.StartsWith(baseUrl, StringComparison.Ordinal);
 
     private static string? AddTransform(SignUrlRequest request, ImageUrlRules rules, List<string> options)
     {

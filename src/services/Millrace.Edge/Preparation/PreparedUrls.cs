@@ -43,14 +43,16 @@ internal sealed class PreparedUrls(
         if (entry.Length == 0 || entry.Any(letter => letter is <= ' ' or > '~' or '?' or '#'))
             return Reject("an entry is empty, or has a character that must be percent-encoded in a URL");
         var source = OriginalPath.SourcePrefix + path;
-        Problem? first = null;
+
+        // The last mount is the most general one, so its error is the most helpful.
+        Problem? last = null;
         foreach (var owner in owners.List(caller).Where(owner => owner.Mount.Dialect == UrlDialects.Default))
         {
             var url = Parse(owner, source, entry);
             if (url.IsSuccess) return new ImageRequest(owner, url.Value, Accept: "", Vary: "");
-            first ??= url.Error;
+            last = url.Error;
         }
-        return first ?? Reject("the account has no mount for imgproxy URLs");
+        return last ?? Reject("the account has no mount for imgproxy URLs");
     }
 
     /// <summary>Returns a request for each Accept header that has its own cache entry.</summary>
