@@ -66,6 +66,20 @@ public sealed class SvgSanitizerTests
     }
 
     [Fact]
+    public void Sanitize_WithWhiteSpaceBeforeTheDeclaration_Succeeds() =>
+        Assert.Null(GetFailure([.. "\r\n  <?xml version='1.0'?><svg/>"u8]));
+
+    [Theory]
+    [InlineData("<?xml version='1.0' encoding='utf8'?><svg/>", "'utf8'")]
+    [InlineData("\n\n<svg>&nbsp;</svg>", "'nbsp'. Line 3")]
+    public void Sanitize_WithInvalidXml_NamesTheCause(string text, string cause)
+    {
+        var error = SvgSanitizer.Sanitize(Encoding.UTF8.GetBytes(text), BytesMax).Error;
+
+        Assert.Contains(cause, error!.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Sanitize_BeyondALimit_Fails()
     {
         var defaults = $"<!DOCTYPE svg [<!ATTLIST g id CDATA '{Repeat("a", 1000)}'>]><svg>{Repeat("<g/>", 1000)}</svg>";

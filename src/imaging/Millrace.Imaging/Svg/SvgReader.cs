@@ -33,6 +33,9 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
 
     private const int EntityCharactersMax = 10_000_000;
 
+    // The XML reader's message can quote names of any length.
+    private const int CauseLengthMax = 200;
+
     private const string EncodingAdvice = "If the file declares XML 1.1 or a wrong encoding, save it as UTF-8 and "
         + "begin it with <?xml version='1.0' encoding='UTF-8'?>";
 
@@ -70,8 +73,13 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
             if (_inflatedBytes > _bytesMax) return TooLong;
             bytes = inflated;
         }
+
+        // Templates leave white space before the declaration, where XML does not allow it.
+        var start = Math.Max(0, bytes.AsSpan().IndexOfAnyExcept(" \t\r\n"u8));
         var settings = new XmlReaderSettings
         {
+            LineNumberOffset = bytes.AsSpan(0, start).Count((byte)'\n'),
+
             // Adobe Illustrator declares namespaces and styles as entities.
             DtdProcessing = DtdProcessing.Parse,
             XmlResolver = null,
@@ -80,14 +88,13 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
         };
         try
         {
-            using var xml = XmlReader.Create(new MemoryStream(bytes), settings);
+            using var xml = XmlReader.Create(new MemoryStream(bytes, start, bytes.Length - start), settings);
             return ReadDocument(xml, bytes);
         }
         catch (XmlException exception)
         {
-            return Damaged(exception.LineNumber > 0
-                ? FormattableString.Invariant($"its XML is invalid in line {exception.LineNumber}. {EncodingAdvice}")
-                : $"its XML is incomplete or unreadable, or its entities expand too far. {EncodingAdvice}");
+            var cause = string.Concat(exception.Message.Take(CauseLengthMax)).TrimEnd('.');
+            return Damaged($"its XML is invalid ({cause}). {EncodingAdvice}");
         }
     }
 
