@@ -72,6 +72,18 @@ public sealed class VariableTests
     }
 
     [Theory]
+    [InlineData("9090")]
+    [InlineData("127.0.0.1")]
+    public async Task MetricsAddress_WithoutAPort_Fails(string address)
+    {
+        var (exitCode, _, errors) = await MillraceProcess.RunAsync(
+            ["config", "check", "--imgproxy"], null, ImgproxyProcess.Parse("IMGPROXY_PROMETHEUS_BIND=" + address));
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("Use HOST:PORT or :PORT", errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("IMGPROXY_ENV_AWS_SECRET_ID=keys", "IMGPROXY_ENV_AWS_SECRET_ID")]
     [InlineData("IMGPROXY_ALLOWED_SOURCE=local://", "IMGPROXY_ALLOWED_SOURCE")]
     [InlineData("IMGPROXY_KEY=,\nIMGPROXY_SALT=,", "IMGPROXY_KEY")]

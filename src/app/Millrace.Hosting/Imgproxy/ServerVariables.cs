@@ -81,8 +81,13 @@ internal static class ServerVariables
     private static IEnumerable<(string, string)> MapBind(string value, Variables all) =>
         [("urls", ListenAddress.ToUrl(value, all.Find("NETWORK")))];
 
-    private static IEnumerable<(string, string)> MapMetricsBind(string value, Variables all) =>
-        [("Telemetry:MetricsUrls", ListenAddress.ToUrl(value, network: null))];
+    private static IEnumerable<(string, string)> MapMetricsBind(string value, Variables all)
+    {
+        // Without a port, Kestrel would listen on port 80 of all interfaces.
+        if (value.Split(':') is not [_, .., var port] || !ushort.TryParse(port, out _))
+            throw new FormatException($"'{value}' has no port. Use HOST:PORT or :PORT.");
+        return [("Telemetry:MetricsUrls", ListenAddress.ToUrl(value, network: null))];
+    }
 
     private static IEnumerable<(string, string)> MapClients(string value, Variables all)
     {
