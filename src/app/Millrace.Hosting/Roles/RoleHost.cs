@@ -101,9 +101,11 @@ internal static partial class RoleHost
 
     private static async Task StartAsync(WebApplication app, CancellationToken cancellationToken)
     {
+        // The host would log a cancellation as a failure if it came before the application is stopping.
+        await using var stop = cancellationToken.Register(app.Lifetime.StopApplication);
         try
         {
-            await app.StartAsync(cancellationToken);
+            await app.StartAsync(CancellationToken.None);
         }
         catch
         {
