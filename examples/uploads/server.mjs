@@ -10,7 +10,9 @@ import { URL } from "node:url";
 import { Webhook } from "standardwebhooks";
 
 const { MILLRACE_URL = "http://127.0.0.1:8080", PUBLIC_URL, API_KEY, WEBHOOK_SECRET, PORT = "3000" } = env;
-if (!API_KEY || !WEBHOOK_SECRET) throw new Error("Set API_KEY and WEBHOOK_SECRET, as docs/guides/uploads.md shows.");
+if (!API_KEY || !WEBHOOK_SECRET?.startsWith("whsec_")) {
+  throw new Error("Set API_KEY and WEBHOOK_SECRET, as docs/guides/uploads.md shows.");
+}
 const webhook = new Webhook(WEBHOOK_SECRET);
 const card = "rs:fill:400:300/f:webp";
 

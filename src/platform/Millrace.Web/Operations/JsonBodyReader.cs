@@ -96,7 +96,8 @@ public sealed class JsonBodyReader(int bytesMax, ProblemKind tooLarge, ProblemKi
         var message = exception.Message;
         if (message.StartsWith("Duplicate", StringComparison.Ordinal)) return "the field is specified more than once";
         if (message.Contains("required properties", StringComparison.Ordinal)) return DescribeMissingFields(message);
-        return "the JSON is malformed or a value has the wrong type";
+        if (message.Contains("could not be converted", StringComparison.Ordinal)) return "the value has the wrong type";
+        return "the JSON is malformed";
     }
 
     // The serializer's message quotes the type name and then each missing property. These names contain no user input.

@@ -32,7 +32,7 @@ internal static class TusHeaders
     {
         if (long.TryParse(request.Headers[name], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes))
             return bytes;
-        return OriginalRequest.BadParameter(name, "a number of bytes");
+        return OriginalRequest.BadParameter(name, "a number of bytes, which cannot be deferred");
     }
 
     /// <summary>Returns the metadata, which is empty if there is none, and is safe to send as a header.</summary>

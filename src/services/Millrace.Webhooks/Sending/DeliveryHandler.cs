@@ -265,7 +265,8 @@ internal sealed partial class DeliveryHandler(
         _ => "All delivery attempts failed.",
     };
 
-    [LoggerMessage(6010, LogLevel.Error, "Discarding the queued webhook for job {Job}: the job has no {Missing}")]
+    [LoggerMessage(6010, LogLevel.Warning,
+        "Discarding the queued webhook for job {Job}: the job has no {Missing}, which is expected after an erasure")]
     private partial void LogNothingToTell(Guid job, string missing);
 
     [LoggerMessage(6011, LogLevel.Warning,

@@ -121,7 +121,8 @@ public static class ProblemKinds
     /// <summary>The retention period for the job's source image and results has ended.</summary>
     public static ProblemKind JobExpired { get; } = new(410, "job-expired",
         "The job's results have expired",
-        "Submit the job again. Increase keepSeconds to retain the results for longer.");
+        "Submit the job again, with a new idempotency key if it had one. Unless the job was erased, keepSeconds "
+        + "retains the results for longer.");
 
     public static ProblemKind LengthRequired { get; } = new(411, "length-required",
         "The Content-Length header is missing", "Send the request with a Content-Length header.");
