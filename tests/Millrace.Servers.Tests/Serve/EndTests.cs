@@ -53,6 +53,20 @@ public sealed class EndTests
     }
 
     [Fact]
+    public async Task Sigterm_DuringStartup_ReportsNoCrash()
+    {
+        using var data = new TemporaryDirectory();
+        await using var server = MillraceProcess.Serve(data.Path);
+        await Wait.UntilAsync(
+            () => server.Errors.Contains("Opened the management database", StringComparison.Ordinal), "it is starting");
+
+        server.Signal(Signals.Terminate);
+
+        await server.WaitForExitAsync();
+        Assert.DoesNotContain("crit:", server.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Sigkill_LeavesNoKernelRunning()
     {
         await using var service = await ServiceProcess.LaunchAsync();

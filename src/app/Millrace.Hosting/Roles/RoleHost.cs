@@ -93,13 +93,8 @@ internal static partial class RoleHost
     public static IReadOnlyCollection<string> GetListenUrls(WebApplication app) =>
         [.. app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses];
 
-    // A method loads the assemblies of all types that it names, and most roles do not need the management service.
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static bool CanOperatorFix(Exception exception) =>
-        exception is KernelStartException or IOException or UnauthorizedAccessException or InvalidDataException
-            or ManagementStoreException or UsageLedgerException or SocketException;
-
-    private static async Task StartAsync(WebApplication app, CancellationToken cancellationToken)
+    /// <summary>Starts a host, and stops it without reporting a crash if that fails or is canceled.</summary>
+    public static async Task StartAsync(WebApplication app, CancellationToken cancellationToken)
     {
         // The host would log a cancellation as a failure if it came before the application is stopping.
         await using var stop = cancellationToken.Register(app.Lifetime.StopApplication);
@@ -114,6 +109,12 @@ internal static partial class RoleHost
             throw;
         }
     }
+
+    // A method loads the assemblies of all types that it names, and most roles do not need the management service.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static bool CanOperatorFix(Exception exception) =>
+        exception is KernelStartException or IOException or UnauthorizedAccessException or InvalidDataException
+            or ManagementStoreException or UsageLedgerException or SocketException;
 
     [LoggerMessage(1082, LogLevel.Information,
         "Reading settings from {Path}. If it belongs to another application, start Millrace in another directory.")]

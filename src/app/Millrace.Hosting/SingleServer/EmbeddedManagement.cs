@@ -68,7 +68,7 @@ internal sealed class EmbeddedManagement : IAsyncDisposable
         {
             ConsoleHosting.AcceptCalls(app);
             app.MapManagement();
-            await app.StartAsync(cancellationToken);
+            await RoleHost.StartAsync(app, cancellationToken);
             await Seeding.RunAsync(app.Services, folder.FirstKey, cancellationToken);
             await ResolveSiteAsync(app.Services, cancellationToken);
             folder.WriteManagementUrl(GetAddress(app));
