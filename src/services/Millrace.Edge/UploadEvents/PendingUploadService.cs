@@ -25,10 +25,10 @@ internal sealed partial class PendingUploadService(
     private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(5);
 
     private readonly SweepLease _lease = new(store, SweepLease.CreateId(), LeasePrefix, LeaseLifetime, time);
-    private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _lock = new();
     private readonly Dictionary<ObjectKey, Task> _running = [];
     private readonly Dictionary<string, int> _countByTenant = [];
+    private CancellationToken _stopping;
 
     /// <summary>Starts to finish an upload, unless this edge is already doing so.</summary>
     public void Start(ObjectKey key)
@@ -58,16 +58,10 @@ internal sealed partial class PendingUploadService(
         }
     }
 
-    public override void Dispose()
-    {
-        _stopping.Dispose();
-        base.Dispose();
-    }
-
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        lock (_lock) _stopping = stoppingToken;
         while (!stoppingToken.IsCancellationRequested) await GuardAsync(DelayAndScanAsync, stoppingToken);
-        await _stopping.CancelAsync();
         Task[] running;
         lock (_lock) running = [.. _running.Values];
         await Task.WhenAll(running);
@@ -82,7 +76,7 @@ internal sealed partial class PendingUploadService(
 
     private async Task RunAsync(ObjectKey key, string tenant)
     {
-        await GuardAsync(stopping => finisher.FinishAsync(key, WaitMax, stopping), _stopping.Token);
+        await GuardAsync(stopping => finisher.FinishAsync(key, WaitMax, stopping), _stopping);
         lock (_lock)
         {
             _running.Remove(key);
