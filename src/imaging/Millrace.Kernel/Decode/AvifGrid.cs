@@ -2,6 +2,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Pixels;
 
 namespace Millrace.Kernel.Decode;
 
@@ -15,15 +16,28 @@ internal static class AvifGrid
     public static bool IsPrimaryUsed(SourceFile file, Transform transform) =>
         file.Header.Format == ImageFormat.Avif && !(transform.Thumbnail && HeifItems.HasThumbnail(file.Bytes));
 
-    /// <summary>Decodes the tiles with dav1d, if it is installed. An image without a grid is not decoded.</summary>
-    /// <exception cref="ImageDecodeException">A tile is damaged.</exception>
+    /// <summary>Decodes each tile on its own. An image without a grid is not decoded.</summary>
+    /// <exception cref="NetVips.VipsException">A tile is damaged.</exception>
     public static void Verify(byte[] bytes, ImageHeader header)
     {
-        if (!OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput)) return;
-        foreach (var tile in HeifItems.ReadAv1Tiles(bytes))
+        if (OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput) && AvifTiles.ReadData(bytes) is { } tiles)
+            DecodeWithDav1d(tiles, header.PixelsPerFrame + OverhangPixelsMax);
+        else
+            DecodeWithVips(bytes);
+    }
+
+    private static void DecodeWithDav1d(List<ReadOnlyMemory<byte>> tiles, long pixelsMax)
+    {
+        if (!tiles.TrueForAll(tile => Dav1dDecoder.Decode([tile], pixelsMax, _ => true)))
+            throw ImageDecodeException.Damaged("AVIF");
+    }
+
+    private static void DecodeWithVips(byte[] bytes)
+    {
+        foreach (var file in AvifTiles.SelectEach(bytes))
         {
-            if (!Dav1dDecoder.Decode([tile], header.PixelsPerFrame + OverhangPixelsMax, _ => true))
-                throw ImageDecodeException.Damaged("AVIF");
+            using var tile = Vips.Load(file);
+            _ = tile.Avg();
         }
     }
 }

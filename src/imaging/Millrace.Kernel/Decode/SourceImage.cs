@@ -193,7 +193,7 @@ internal sealed class SourceImage : IDisposable
         if (_failOn == Tolerant) return;
         _unread.Read();
         DecoderWarnings.Check();
-        if (_hasUncheckedTiles) AvifGrid.Verify(_file.Bytes, _header);
+        if (_hasUncheckedTiles) AvifGrid.Verify(_prepared.Bytes, _header);
         _hasUncheckedTiles = false;
     }
 

@@ -30,24 +30,6 @@ public static class HeifItems
     public static bool HasThumbnail(ReadOnlySpan<byte> bytes) =>
         ReadReferences(bytes).Exists(one => one.Kind == "thmb");
 
-    /// <summary>
-    /// Returns the AV1 tiles of the primary image and of its first auxiliary image, which is usually alpha. The list
-    /// is empty if there is no grid, or if an item is not stored in one piece.
-    /// </summary>
-    public static List<ReadOnlyMemory<byte>> ReadAv1Tiles(byte[] bytes)
-    {
-        var grids = FindIds(bytes, "grid"u8);
-        if (grids.Count == 0 || ReadPrimaryId(bytes) is not { } primary) return [];
-        if (HeifLocations.Read(bytes) is not { } locations) return [];
-        var references = ReadReferences(bytes);
-        var auxiliary = references.Where(one => one.Kind == "auxl" && one.To.Contains(primary));
-        grids.IntersectWith(auxiliary.Select(one => one.From).Take(1).Append(primary));
-        var tiles = FindIds(bytes, "av01"u8);
-        tiles.IntersectWith(
-            references.Where(one => one.Kind == "dimg" && grids.Contains(one.From)).SelectMany(one => one.To));
-        return [.. tiles.Select(id => locations.Find(id).GetValueOrDefault())];
-    }
-
     /// <summary>Returns the body of a child of the meta box, or an empty span if there is none.</summary>
     internal static ReadOnlySpan<byte> FindBox(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> kind) =>
         AvifHeader.TryFind(bytes, "meta"u8, out var meta) && meta.Length >= 4
@@ -59,8 +41,7 @@ public static class HeifItems
     /// <summary>Returns the IDs of the items with the given four-character type.</summary>
     internal static HashSet<uint> FindIds(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> type)
     {
-        var list = FindBox(bytes, "iinf"u8);
-        var walk = new BoxReader(new ByteReader(list).From(list is [0, ..] ? 6 : 8), BoxesCap);
+        var walk = ReadEntries(bytes);
         var ids = new HashSet<uint>();
         while (walk.TryReadNext(out var box))
         {
@@ -70,6 +51,16 @@ public static class HeifItems
             if (new ByteReader(box.Body).MatchesAt(size + 6, type)) ids.Add(ReadId(box.Body.Slice(4, size)));
         }
         return ids;
+    }
+
+    /// <summary>Clears the flag that keeps an item, such as a tile, from being displayed on its own.</summary>
+    internal static void UnhideAll(byte[] bytes)
+    {
+        var walk = ReadEntries(bytes);
+        while (walk.TryReadNext(out var box))
+        {
+            if (box.Body.Length >= 4 && bytes.AsSpan().Overlaps(box.Body, out var at)) bytes[at + 3] &= 0xFE;
+        }
     }
 
     internal static List<HeifReference> ReadReferences(ReadOnlySpan<byte> bytes)
@@ -86,6 +77,12 @@ public static class HeifItems
             references.Add(new(Encoding.Latin1.GetString(box.Kind), ReadId(box.Body[..size]), to));
         }
         return references;
+    }
+
+    private static BoxReader ReadEntries(ReadOnlySpan<byte> bytes)
+    {
+        var list = FindBox(bytes, "iinf"u8);
+        return new(new ByteReader(list).From(list is [0, ..] ? 6 : 8), BoxesCap);
     }
 
     private static uint ReadId(ReadOnlySpan<byte> bytes)

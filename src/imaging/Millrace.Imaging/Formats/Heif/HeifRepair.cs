@@ -28,14 +28,20 @@ public static class HeifRepair
         return repaired;
     }
 
+    /// <summary>Selects another primary image in a file that has one.</summary>
+    internal static void SetPrimaryId(byte[] bytes, uint id)
+    {
+        var box = HeifItems.FindBox(bytes, "pitm"u8);
+        bytes.AsSpan().Overlaps(box, out var at);
+        EncodeId(id, box[0]).CopyTo(bytes, at + 4);
+    }
+
     // The first input of a tone-mapped item is the ordinary photo.
     private static void SelectBaseImage(byte[] bytes, List<HeifReference> references, HashSet<uint> toneMaps)
     {
         if (HeifItems.ReadPrimaryId(bytes) is not { } primary || !toneMaps.Contains(primary)) return;
-        if (references.Find(one => one.Kind == "dimg" && one.From == primary) is not { To: [var photo, ..] }) return;
-        var box = HeifItems.FindBox(bytes, "pitm"u8);
-        bytes.AsSpan().Overlaps(box, out var at);
-        EncodeId(photo, box[0]).CopyTo(bytes, at + 4);
+        if (references.Find(one => one.Kind == "dimg" && one.From == primary) is { To: [var photo, ..] })
+            SetPrimaryId(bytes, photo);
     }
 
     // Rewrites the iref box, and fills the space that it no longer needs with a free box.
