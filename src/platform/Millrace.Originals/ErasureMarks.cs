@@ -25,6 +25,13 @@ public sealed class ErasureMarks(IObjectStore store)
         return all.Length == 0 ? "" : Convert.ToHexStringLower(Hash(all), 0, StampBytes);
     }
 
+    /// <summary>Records that an upload was erased before its event was published.</summary>
+    public Task AddUploadAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        store.PutAsync(GetKey(tenant, id), ReadOnlyMemory<byte>.Empty, PutMode.Replace, cancellationToken);
+
+    public async Task<bool> HasUploadAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        await store.HeadAsync(GetKey(tenant, id), cancellationToken) is not null;
+
     /// <summary>Returns the key prefix of a tenant's marks and of the journals of its unfinished erasures.</summary>
     internal static string GetPrefix(string tenant) => OriginalKeys.GetPrefix(tenant) + "erasures/";
 
@@ -37,6 +44,8 @@ public sealed class ErasureMarks(IObjectStore store)
         PutMode.Replace, cancellationToken);
 
     private static ObjectKey GetKey(string tenant, string erased) => ObjectKey.Parse(GetStem(tenant, erased) + ".mark");
+
+    private static ObjectKey GetKey(string tenant, Guid id) => ObjectKey.Parse($"{GetPrefix(tenant)}{id:N}.mark");
 
     private static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
 }

@@ -228,6 +228,26 @@ public sealed class UploadEventTests : IAsyncLifetime
         Assert.Single(_edge.GetDeliveries("b.png"));
     }
 
+    [Fact]
+    public async Task Erasure_OfAnOriginalThatWasMovedWhileSizesArePrepared_LeavesNoEvent()
+    {
+        await _edge.PutAsync(Notified + "&prepare=w:20");
+        await Wait.UntilAsync(() => !_edge.Server.Queue.IsEmpty, "the job is enqueued");
+        var pending = _edge.Server.App.Services.GetRequiredService<PendingUploads>();
+        var key = ObjectKey.Parse(Assert.Single(_edge.GetKeys(PendingUploads.Prefix)));
+        var upload = (await pending.ReadAsync(key, Cancel))!.Upload;
+        await _edge.PostAsync("move", new { source = "original:///a.png", path = "sellers/4/a.png" });
+
+        await Wait.UntilAsync(
+            async () => (await _edge.PostAsync("erase", new { prefix = "sellers/4/" })).Status == 200,
+            "the erasure ends");
+
+        // Another edge had read the pending upload before the erasure.
+        await pending.AddAsync(upload, Cancel);
+        await _edge.SettleAsync();
+        Assert.Empty(_edge.GetDeliveries());
+    }
+
     private Task WorkUntilDeadOrDoneAsync(int step) => Wait.UntilAsync(
         async () =>
         {

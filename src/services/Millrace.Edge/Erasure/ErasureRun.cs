@@ -69,7 +69,7 @@ internal sealed class ErasureRun
             _done = _done with
             {
                 Uploads = await uploads.CountAsync(upload => _selection.Matches(upload.Path), _canceled),
-                Events = await _erasers.Events.EraseAsync(_tenant, matcher.MatchesAsync, dryRun: true, _canceled),
+                Events = await EraseEventsAsync(matcher, dryRun: true),
             };
         }
         var jobs = await FindJobsAsync(matcher, cursor);
@@ -90,7 +90,7 @@ internal sealed class ErasureRun
             if (!await TryEraseFilesAsync(erasure)) return false;
         }
         var matcher = CreateMatcher(await ReadHashesAsync());
-        var events = await _erasers.Events.EraseAsync(_tenant, matcher.MatchesAsync, dryRun: false, _canceled);
+        var events = await EraseEventsAsync(matcher, dryRun: false);
         _done = _done with { Events = events };
         return true;
     }
@@ -124,6 +124,9 @@ internal sealed class ErasureRun
         };
         return isRunning ? Wait(RunningJob) : jobs.Next is null;
     }
+
+    private Task<int> EraseEventsAsync(ErasureMatcher matcher, bool dryRun) =>
+        _erasers.Events.EraseAsync(_libraries[0].ErasureMarks, _tenant, matcher.MatchesAsync, dryRun, _canceled);
 
     private Task<JobMatches> FindJobsAsync(ErasureMatcher matcher, string? cursor) =>
         new JobSearch(_erasers.Store, _tenant, matcher).FindAsync(cursor, _canceled);

@@ -1,5 +1,6 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
+using Millrace.Originals;
 
 namespace Millrace.Edge.UploadEvents;
 
@@ -12,14 +13,19 @@ internal sealed class UploadEventEraser(IObjectStore store, PendingUploads pendi
     /// <param name="matches">Receives the path and the SHA-256 hash of a file.</param>
     /// <exception cref="ObjectStoreException">The store failed. Repeat the call.</exception>
     public async Task<int> EraseAsync(
-        string tenant, Func<string, string, Task<bool>> matches, bool dryRun, CancellationToken cancellationToken)
+        ErasureMarks marks, string tenant, Func<string, string, Task<bool>> matches, bool dryRun,
+        CancellationToken cancellationToken)
     {
         var count = 0;
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = cancellationToken };
         await EraseAllAsync(PendingUploads.GetPrefix(tenant), async key =>
         {
-            var original = (await pending.ReadAsync(key, cancellationToken))?.Upload.Original;
-            return original is not null && await matches(original.Path, original.Sha256);
+            if (await pending.ReadAsync(key, cancellationToken) is not var (upload, _)) return false;
+            if (!await matches(upload.Original.Path, upload.Original.Sha256)) return false;
+
+            // An edge may have read the upload already. If the file has been moved, its path has no new stamp.
+            if (!dryRun) await marks.AddUploadAsync(tenant, upload.Id, cancellationToken);
+            return true;
         });
         await EraseAllAsync(WebhookKeys.GetDeliveriesPrefix(tenant), async key =>
         {

@@ -35,6 +35,8 @@ internal sealed class UploadEventPublisher(
         OriginalLibrary library, StoredUpload upload, CancellationToken cancellationToken)
     {
         var (tenant, path) = (upload.Tenant, upload.Original.Path);
+        var wasPending = upload.FollowUp.Prepare.Count > 0;
+        if (wasPending && await library.ErasureMarks.HasUploadAsync(tenant, upload.Id, cancellationToken)) return true;
         if (await library.ErasureMarks.ReadStampAsync(tenant, path, cancellationToken) == upload.ErasureStamp)
             return false;
         return (await library.FindAsync(tenant, path, cancellationToken))?.Version != upload.Version;
