@@ -25,6 +25,9 @@ public sealed record InfoUrl
     /// <inheritdoc cref="ImageUrl.CacheBuster"/>
     public string? CacheBuster { get; init; }
 
+    /// <inheritdoc cref="ImageUrl.IsPrivate"/>
+    public bool IsPrivate { get; init; }
+
     /// <inheritdoc cref="ImageUrl.BypassesCache"/>
     public bool BypassesCache { get; init; }
 

@@ -38,6 +38,17 @@ public sealed class ImageInfoEndpointTests
     }
 
     [Fact]
+    public async Task GetInfo_WithPrivateOption_IsNotCachedByProxies()
+    {
+        await using var server = await ImageUrlServer.StartAsync(
+            (request, _) => Task.FromResult(CreateInfoOutcome(request, new ImageMetadata())));
+
+        using var answer = await server.GetAsync("/info/unsafe/private:1/plain/local:///photo.png");
+
+        Assert.Equal((200, "max-age=3600, private"), ((int)answer.StatusCode, $"{answer.Headers.CacheControl}"));
+    }
+
+    [Fact]
     public async Task GetInfo_WithPage_ReportsWhatTheKernelFoundForThatPage()
     {
         await using var server = await ImageUrlServer.StartAsync((request, _) => Task.FromResult(CreateInfoOutcome(

@@ -170,6 +170,7 @@ internal static class UrlExamples
         ["video_thumbnail_keyframes"] = "vtk:1/bh:4:3",
         ["calc_hashsums"] = "chs:md5:sha256",
         ["cachebuster"] = "cb:v2",
+        ["private"] = "private:1",
         ["bypass_cache"] = "bc:1",
         ["cache_tags"] = "ct:product-17:summer",
         ["expires"] = "exp:1893456000",

@@ -71,6 +71,7 @@ public static class InfoOptions
         UrlOptionCatalogue.Find("video_thumbnail_second")!,
         UrlOptionCatalogue.Find("video_thumbnail_keyframes")!,
         UrlOptionCatalogue.Find("cachebuster")!,
+        UrlOptionCatalogue.Find("private")!,
         UrlOptionCatalogue.Find("bypass_cache")!,
         UrlOptionCatalogue.Find("cache_tags")!,
         UrlOptionCatalogue.Find("expires")!,

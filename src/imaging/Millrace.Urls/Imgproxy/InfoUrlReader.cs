@@ -66,6 +66,7 @@ public static class InfoUrlReader
         Source = source,
         ExpiresAt = draft.ExpiresAt,
         CacheBuster = draft.CacheBuster,
+        IsPrivate = draft.IsPrivate,
         BypassesCache = draft.BypassesCache,
         CacheTags = draft.CacheTags,
         Parts = draft.Info.Parts,

@@ -63,6 +63,7 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
             Transform = Transform.None,
             ExpiresAt = info.ExpiresAt,
             CacheBuster = info.CacheBuster,
+            IsPrivate = info.IsPrivate,
             // Checksums are computed from the source file, which the cache does not keep.
             BypassesCache = info.BypassesCache || info.Hashes.Count > 0,
             CacheTags = info.CacheTags ?? [],
