@@ -69,10 +69,15 @@ internal sealed class PreparationJobs(
         var (start, polls) = (time.GetTimestamp(), 0);
         foreach (var job in jobs)
         {
+            var finished = objects.WatchOutcome(job.Id);
             while (await store.HeadAsync(JobKeys.Outcome(job.Tenant, job.Id), cancellationToken) is null)
             {
                 if (time.GetElapsedTime(start) >= limit) return;
-                await Task.Delay(Backoff.ComputeDelay(FirstPoll, ++polls, RetryDelay), time, cancellationToken);
+                var pause = Backoff.ComputeDelay(FirstPoll, ++polls, RetryDelay);
+                await finished.WaitAsync(pause, time, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                cancellationToken.ThrowIfCancellationRequested();
+                finished = objects.WatchOutcome(job.Id);
             }
         }
     }
