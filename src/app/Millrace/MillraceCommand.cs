@@ -58,6 +58,7 @@ internal static class MillraceCommand
         [ConvertCommand.Name, ..] => CreateRoot([ConvertCommand.Create()]),
         ["serve", ..] => CreateRoot([ServeCommand.Create()]),
         ["imgproxy", ..] => CreateRoot([ImgproxyCommand.Create()]),
+        ["originals", ..] => CreateRoot([OriginalsCommand.Create()]),
         _ => Create(),
     };
 
