@@ -28,7 +28,7 @@ public sealed class EraseCommandTests
         var output = await shop.RunOnTerminalAsync(0, "y", "erase", "--prefix", "sellers/4/");
 
         Assert.All([refusal, dryRun, output], text => Assert.Contains(
-            "3 originals, 1 entries of the trash, 1 jobs", text, StringComparison.Ordinal));
+            "3 originals, 1 file in the trash, 1 job,", text, StringComparison.Ordinal));
         Assert.Empty(FindOnDisk(server, images));
         await shop.AssertStoredAsync("sellers/42/a.jpg");
         Assert.Equal(Shop.Image("sellers/42/a.jpg"), await shop.ReadAsync("sellers/42/a.jpg"));

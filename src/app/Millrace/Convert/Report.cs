@@ -34,6 +34,9 @@ internal sealed class Report(TimeProvider time, int total, string done = "conver
         string.Join(", ", names.Take(NamesMax).Select(name => $"'{name}'"))
         + (names.Count > NamesMax ? $" and {names.Count - NamesMax} more" : "");
 
+    /// <summary>Formats a number with a noun that has a regular plural.</summary>
+    public static string Count(long number, string noun) => number == 1 ? $"1 {noun}" : $"{number} {noun}s";
+
     /// <summary>Runs the work. Shows a progress bar if stderr is a terminal and there is more than one image.</summary>
     public Task ShowAsync(Func<Task> work) => total <= 1 || Console.IsErrorRedirected ? work() : ShowBarAsync(work);
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Millrace.Client;
 using Millrace.Connections;
+using Millrace.Convert;
 using Millrace.Hosting;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
@@ -77,6 +78,7 @@ internal static class EraseCommand
             : call.Originals.EraseAsync(selected, options, call.Cancel);
 
     private static string Describe(Erasure counts) =>
-        $"{counts.Originals} originals, {counts.TrashEntries} entries of the trash, {counts.Jobs} jobs, "
-        + $"{counts.Events} upload events and {counts.Uploads} unfinished uploads";
+        $"{Report.Count(counts.Originals, "original")}, {Report.Count(counts.TrashEntries, "file")} in the trash, "
+        + $"{Report.Count(counts.Jobs, "job")}, {Report.Count(counts.Events, "upload event")} and "
+        + Report.Count(counts.Uploads, "unfinished upload");
 }

@@ -36,7 +36,8 @@ internal static class PrepareCommand
             .ToListAsync(call.Cancel);
         if (paths.Count == 0) throw new RequestRejectedException($"No original's path starts with '{prefix}'.");
         var conversions = await CountAsync(call, paths);
-        var cost = $"Preparing {paths.Count} originals needs {conversions} conversions, which are billed.";
+        var cost = $"Preparing {Report.Count(paths.Count, "original")} needs "
+            + $"{Report.Count(conversions, "conversion")}. Conversions are billed.";
         if (call.IsDryRun)
         {
             Console.Out.WriteLine(cost);
