@@ -52,19 +52,12 @@ public sealed class FootprintTests
     }
 
     // The runtime is told the limit, but nothing enforces it, so the test also measures what Linux could not evict.
-    // It always uses a native kernel, as the packages do, because a managed one also has a runtime to fit in.
     [Fact]
     public async Task Server_In256MiB_ServesEveryKindOfRequestWithinTheLimit()
     {
         await using var origin = await Origin.StartAsync();
         await AddSourcesAsync(origin);
-        var watermark = Convert.ToBase64String(Origin.CreateImage(MagickFormat.Png, "#fff8"));
-        await using var server = await ImgproxyProcess.StartAsync($"""
-            {Variables}
-            IMGPROXY_WATERMARK_DATA={watermark}
-            DOTNET_GCTotalPhysicalMemory={ContainerBytes:x}
-            Worker__Pool__KernelPath={TestFiles.NativeFaultyKernel}
-            """);
+        await using var server = await StartInContainerAsync();
 
         var load = SendAllAsync(origin, server);
         var peakBytes = 0L;
@@ -79,6 +72,29 @@ public sealed class FootprintTests
         Assert.InRange(peakBytes, ContainerBytes / 8, ContainerBytes / 16 * 15);
         Assert.DoesNotContain("terminated unexpectedly", server.Process.Errors, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Server_In256MiB_ConvertsOrRejectsALargeResultWithoutKillingAKernel()
+    {
+        await using var origin = await Origin.StartAsync();
+        origin.Handlers["/a.jpg"] = Results.Bytes(TestFiles.Photo("p04-picos.jpg")).ExecuteAsync;
+        await using var server = await StartInContainerAsync();
+
+        List<int> statuses = [];
+        for (var width = 2400; width <= 2800; width += 100)
+            statuses.Add((await server.GetAsync($"/_/w:{width}/el:1/f:avif/plain/{origin.Address}/a.jpg")).Status);
+
+        Assert.DoesNotContain("terminated unexpectedly", server.Process.Errors, StringComparison.Ordinal);
+        Assert.Equal([200, 422], statuses.Distinct());
+    }
+
+    // The kernel is native, as in the packages, because a managed one also has a runtime to fit in.
+    private static Task<ImgproxyProcess> StartInContainerAsync() => ImgproxyProcess.StartAsync($"""
+        {Variables}
+        IMGPROXY_WATERMARK_DATA={Convert.ToBase64String(Origin.CreateImage(MagickFormat.Png, "#fff8"))}
+        DOTNET_GCTotalPhysicalMemory={ContainerBytes:x}
+        Worker__Pool__KernelPath={TestFiles.NativeFaultyKernel}
+        """);
 
     private static async Task SendAllAsync(Origin origin, ImgproxyProcess server)
     {

@@ -4,7 +4,7 @@ namespace Millrace.Worker.Kernels;
 /// <param name="Processor">Maximum CPU time.</param>
 /// <param name="Still">Maximum time without progress.</param>
 /// <param name="Elapsed">Maximum wall-clock time, regardless of how much CPU time the kernel gets.</param>
-/// <param name="MemoryBytes">Maximum resident memory.</param>
+/// <param name="MemoryBytes">Maximum resident memory, without the libraries.</param>
 internal sealed record KernelLimits(TimeSpan Processor, TimeSpan Still, TimeSpan Elapsed, long MemoryBytes)
 {
     // About the rate at which Linux supplies huge pages to one thread.

@@ -41,6 +41,10 @@ internal sealed class KernelProcess : IAsyncDisposable
     private ActiveConversion? _work;
     private long _killsBefore;
 
+    // The libraries would take a quarter of the limit in a small container. They are measured before the first image,
+    // so a kernel cannot hide memory among them.
+    private long _libraryBytes;
+
     private KernelProcess(ChildProcess child, long imageBytesMax, MemoryCgroup group, TimeProvider time)
     {
         _child = child;
@@ -97,7 +101,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         var elapsed = _time.GetElapsedTime(work.Since);
         if (elapsed < work.NextCheck) return;
         work.Time.Sample(elapsed, _processor.Read());
-        var bytes = ResidentBytes;
+        var bytes = ResidentBytes - _libraryBytes;
         work.NextCheck = elapsed + usual.GetCheckDelay(bytes);
         if (Exceeded(usual) is null) return;
         if (Exceeded(work.IsLarge.Value ? large : usual) is not { } cause) return;
@@ -131,6 +135,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         {
             kernel.Hello = await kernel.ReceiveHelloAsync(timeout, cancellationToken);
             kernel.InitialBytes = kernel.ResidentBytes;
+            kernel._libraryBytes = kernel._memory.ReadMapped();
             return kernel;
         }
         catch

@@ -95,8 +95,8 @@ public sealed record KernelPoolOptions
     public TimeSpan ConversionElapsedMax { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Resident memory at which a kernel is killed, in bytes. Range: 64 MiB to 64 GiB. Default: 1 GiB, capped at
-    /// <see cref="TotalMemoryBytesMax"/>.
+    /// Resident memory at which a kernel is killed, in bytes. The libraries, which all kernels share, do not count.
+    /// Range: 64 MiB to 64 GiB. Default: 1 GiB, capped at <see cref="TotalMemoryBytesMax"/>.
     /// </summary>
     [Range(64L << 20, 64L << 30)] public long MemoryBytesMax { get; init; } = MemoryBytesDefault;
 
