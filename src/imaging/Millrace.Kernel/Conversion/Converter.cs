@@ -75,6 +75,7 @@ internal sealed class Converter
     private ConversionOutcome ConvertPrepared(ConversionRequest request, SourceFile file, DecodeCache? pixels)
     {
         var outcome = Convert(request, file, pixels, keepsDamaged: false);
+        if (outcome.Failure is not null) ConverterMemory.FreeAbandonedImages();
         if (outcome.Failure is ConversionFailure.Damaged or ConversionFailure.WatermarkUnreadable
             && Repair(request) is { } repaired)
         {

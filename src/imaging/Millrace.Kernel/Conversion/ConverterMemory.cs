@@ -105,6 +105,16 @@ internal static class ConverterMemory
     public static void Trim() => _ = Posix.malloc_trim(0);
 
     /// <summary>
+    /// Frees the images that a failed conversion has left to the finalizer. The garbage collector does not know how
+    /// much native memory they hold, and small files would not make it run.
+    /// </summary>
+    public static void FreeAbandonedImages()
+    {
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+    }
+
+    /// <summary>
     /// Releases free memory of both the managed and native heaps. This runs a full garbage collection, so call it only
     /// when the kernel is idle.
     /// </summary>
