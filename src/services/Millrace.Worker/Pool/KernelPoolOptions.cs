@@ -119,10 +119,10 @@ public sealed record KernelPoolOptions
         Math.Max(TotalMemoryBytesMin, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 5 * 4);
 
     /// <summary>
-    /// Number of images after which a kernel is replaced with a new process. Range: 1 to 1,000,000. Default: 1,000.
-    /// Starting a kernel takes a few tenths of a second of CPU time.
+    /// Number of images after which a kernel is replaced with a new process. Range: 1 to 1,000,000. Default: 10,000.
+    /// Starting a kernel takes as much CPU time as 30 to 150 small images.
     /// </summary>
-    [Range(1, 1_000_000)] public int RecycleAfter { get; init; } = 1_000;
+    [Range(1, 1_000_000)] public int RecycleAfter { get; init; } = 10_000;
 
     /// <summary>
     /// Resident memory above which an idle kernel is replaced with a new process, in bytes. Range: 16 MiB to 64 GiB.
