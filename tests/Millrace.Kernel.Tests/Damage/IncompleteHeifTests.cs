@@ -1,8 +1,6 @@
 using System.Buffers.Binary;
-using System.Runtime.Versioning;
 using ImageMagick;
 using Millrace.Imaging.Conversions;
-using Millrace.Kernel.Tests.Formats;
 using Millrace.Kernel.Tests.Samples;
 using Millrace.Kernel.Tests.Video;
 using Millrace.Testing;
@@ -15,36 +13,40 @@ public sealed class IncompleteHeifTests(Kernels kernels, VideoKernels withFFmpeg
 {
     private static readonly Raster Photo = Raster.From(TestFiles.Photo("p2x-kodak5.jpg")).Crop(200, 100, 256, 192);
 
+    // The alpha channel has the first tiles of the file.
     [Theory]
     [InlineData("-y 420", false)]
     [InlineData("-y 400 -d 10", false)]
     [InlineData("-y 444", true)]
     public async Task AvifGrid_WithUndecodableTile_IsDamaged(string options, bool hasAlpha)
     {
-        var (intact, damaged) = CreateGrids(options, hasAlpha);
+        var image = Photo.Crop(0, 0, 256, 192);
+        for (var i = 0; hasAlpha && i < image.Rgba.Length; i += 4) image.Rgba[i + 3] = image.Rgba[i];
+        var intact = Encoders.Avif([image], options + " -g 2x3");
+        var damaged = intact.ToArray();
+        // Each tile starts with a temporal delimiter and a sequence header.
+        byte[] start = [0x12, 0, 0x0A];
+        var second = damaged.AsSpan().IndexOf(start) + 1;
+        damaged.AsSpan(second + damaged.AsSpan(second).IndexOf(start), 16).Fill(byte.MaxValue);
 
         await AssertVerdictAsync(Verdicts.Accepted, intact);
         await AssertVerdictAsync(Verdicts.Damaged, damaged);
         await AssertKeptAsync(damaged);
     }
 
-    [Fact]
-    [SupportedOSPlatform("linux")]
-    public async Task AvifGrid_WithUndecodableTile_IsDamagedWithoutDav1d()
+    // dav1d decodes most of these files to noise, whereas libvips leaves the tile blank.
+    [Theory]
+    [InlineData(30)]
+    [InlineData(55)]
+    [InlineData(80)]
+    public async Task AvifGrid_WithNoiseInATile_IsDamagedInLibvips(int percent)
     {
-        using var libraries = new ReplacedLibraries(heif: [], jxl: [], pdfium: null);
-        libraries.Replace("libdav1d.so.6", []);
-        libraries.Replace("libdav1d.so.7", []);
-        await using var running = await libraries.StartAsync();
-        Assert.DoesNotContain("dav1d", running.Pool.Build, StringComparison.Ordinal);
+        var avif = Encoders.Avif([Photo], "--min 5 --max 10 -y 420 -g 2x1");
+        new Random(percent).NextBytes(avif.AsSpan(avif.Length * percent / 100, 400));
 
-        foreach (var (intact, damaged) in new[] { CreateGrids("-y 420", false), CreateGrids("-y 444 -d 10", true) })
-        {
-            using var image = (await running.ConvertAsync(intact, "width=70&format=png")).Image;
-            Assert.False(image?.IsDamaged);
-            var rejected = await running.ConvertAsync(damaged, "width=70&format=png");
-            Assert.Equal(ConversionFailure.Damaged, rejected.Failure);
-        }
+        var outcome = await kernels.TryAsync(avif, "format=png");
+
+        Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
     }
 
     [Theory]
@@ -104,20 +106,6 @@ public sealed class IncompleteHeifTests(Kernels kernels, VideoKernels withFFmpeg
     [InlineData(MagickFormat.Png32, "transparent", 72, 72)]
     public async Task Heic_WithZeroSamples_IsAccepted(MagickFormat format, string color, uint width, uint height) =>
         await AssertVerdictAsync(Verdicts.Accepted, Encoders.Heic(Draw(color, width, height, format), "-q", "100"));
-
-    // The second tile of the file is damaged. The alpha channel has the first tiles.
-    private static (byte[] Intact, byte[] Damaged) CreateGrids(string options, bool hasAlpha)
-    {
-        var image = Photo.Crop(0, 0, 256, 192);
-        for (var i = 0; hasAlpha && i < image.Rgba.Length; i += 4) image.Rgba[i + 3] = image.Rgba[i];
-        var intact = Encoders.Avif([image], options + " -g 2x3");
-        var damaged = intact.ToArray();
-        // Each tile starts with a temporal delimiter and a sequence header.
-        byte[] start = [0x12, 0, 0x0A];
-        var second = damaged.AsSpan().IndexOf(start) + 1;
-        damaged.AsSpan(second + damaged.AsSpan(second).IndexOf(start), 16).Fill(byte.MaxValue);
-        return (intact, damaged);
-    }
 
     private static byte[] Draw(string color, uint width, uint height, MagickFormat format)
     {

@@ -31,7 +31,7 @@ internal static class AnimatedAvif
         void Decode(AvifTrack track, Action<DecodedTile, int> write)
         {
             var frame = 0;
-            var isDecoded = Dav1dDecoder.Decode(track.Samples, header.PixelsPerFrame, picture =>
+            var isDecoded = Dav1dDecoder.Decode(track.Samples, header.PixelsPerFrame, isStrict: false, picture =>
             {
                 if ((picture.Width, picture.Height) != (header.Width, header.Height)) return false;
                 if (frame >= frames.First) write(picture, frame);

@@ -29,7 +29,9 @@ internal static unsafe class Dav1dDecoder
     }
 
     /// <summary>Decodes consecutive frames. Returns false if one is corrupt, too large or rejected.</summary>
-    public static bool Decode(IEnumerable<ReadOnlyMemory<byte>> frames, long pixelsMax, TileConsumer consumer)
+    /// <param name="isStrict">Whether a frame must end properly, as libaom requires. Needs version 1.4.</param>
+    public static bool Decode(
+        IEnumerable<ReadOnlyMemory<byte>> frames, long pixelsMax, bool isStrict, TileConsumer consumer)
     {
         var memory = stackalloc long[3 * StructureWords];
         var settings = (Settings*)memory;
@@ -38,6 +40,7 @@ internal static unsafe class Dav1dDecoder
         ((delegate* unmanaged<Settings*, void>)Find("dav1d_default_settings"))(settings);
         (settings->Threads, settings->FrameDelayMax, settings->AllLayers, settings->Logger) = (1, 1, 0, 0);
         settings->PixelsMax = (uint)Math.Min(pixelsMax, uint.MaxValue);
+        settings->IsStrict = isStrict ? 1 : 0;
         nint context = 0;
         if (((delegate* unmanaged<nint*, Settings*, int>)Find("dav1d_open"))(&context, settings) != 0) return false;
         try
@@ -89,6 +92,7 @@ internal static unsafe class Dav1dDecoder
         [FieldOffset(16)] public int AllLayers;
         [FieldOffset(20)] public uint PixelsMax;
         [FieldOffset(56)] public nint Logger;
+        [FieldOffset(64)] public int IsStrict;
     }
 
     [StructLayout(LayoutKind.Explicit)]

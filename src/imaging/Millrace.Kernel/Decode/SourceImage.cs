@@ -36,7 +36,7 @@ internal sealed class SourceImage : IDisposable
         (_file, _prepared, _failOn) = (file, prepared, failOn);
         (_header, _opened, _scale) = (header, opened, scale);
         _unread = new(header);
-        _hasUncheckedTiles = AvifGrid.IsPrimaryUsed(file, transform);
+        _hasUncheckedTiles = IsAvifGrid = AvifGrid.IsUsed(file, transform);
         Frames = several ? Math.Max(1, opened.Height / opened.PageHeight) : 1;
         _pixels = Frames == 1 ? pixels : null;
         Orientation = transform.AutoOrient && Frames == 1 ? GetOrientation(opened) : Upright;
@@ -58,6 +58,9 @@ internal sealed class SourceImage : IDisposable
 
     /// <summary>Whether the image has an alpha channel.</summary>
     public bool HasAlpha { get; }
+
+    /// <summary>Whether the image is an AVIF that is decoded tile by tile.</summary>
+    public bool IsAvifGrid { get; }
 
     /// <summary>The number of bytes per decoded pixel.</summary>
     public int PixelBytes { get; }
@@ -193,7 +196,7 @@ internal sealed class SourceImage : IDisposable
         if (_failOn == Tolerant) return;
         _unread.Read();
         DecoderWarnings.Check();
-        if (_hasUncheckedTiles) AvifGrid.Verify(_prepared.Bytes, _header);
+        if (_hasUncheckedTiles) AvifGrid.Verify(_prepared.Bytes);
         _hasUncheckedTiles = false;
     }
 

@@ -56,7 +56,7 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
         }
 
         bool Decode(HeifTile tile, TileConsumer consumer) =>
-            header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, consumer)
+            header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, isStrict: true, consumer)
             : DecodeHevc(tile, skipsFilters, pixelsMax, consumer);
 
         bool Add(DecodedTile tile) =>

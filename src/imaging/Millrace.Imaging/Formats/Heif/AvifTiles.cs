@@ -6,23 +6,14 @@ namespace Millrace.Imaging.Formats.Heif;
 /// </summary>
 public static class AvifTiles
 {
-    /// <summary>Returns the data of the tiles, or null if an item of the file is not stored in one piece.</summary>
-    public static List<ReadOnlyMemory<byte>>? ReadData(byte[] bytes)
-    {
-        var ids = FindIds(bytes);
-        if (ids.Count == 0) return [];
-        if (HeifLocations.Read(bytes) is not { } locations) return null;
-        return [.. ids.Select(id => locations.Find(id).GetValueOrDefault())];
-    }
+    public static bool Exist(byte[] bytes) => FindIds(bytes).Count > 0;
 
     /// <summary>Yields the same copy of the file once for each tile, with that tile as its primary image.</summary>
     public static IEnumerable<byte[]> SelectEach(byte[] bytes)
     {
-        var ids = FindIds(bytes);
-        if (ids.Count == 0) yield break;
         var copy = bytes.ToArray();
         HeifItems.UnhideAll(copy);
-        foreach (var id in ids)
+        foreach (var id in FindIds(bytes))
         {
             HeifRepair.SetPrimaryId(copy, id);
             yield return copy;
