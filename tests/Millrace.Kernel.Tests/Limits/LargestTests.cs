@@ -76,6 +76,6 @@ public sealed class LargestTests(Kernels kernels)
             Photo, "width=10000&height=7400&fit=fill&enlarge=true&format=avif&lossless=true");
 
         Assert.Equal(ConversionFailure.OutputTooLarge, outcome.Failure);
-        Assert.Contains("GB of memory", outcome.Reason, StringComparison.Ordinal);
+        Assert.Contains("MB of memory", outcome.Reason, StringComparison.Ordinal);
     }
 }

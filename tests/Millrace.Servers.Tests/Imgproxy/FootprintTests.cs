@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using ImageMagick;
 using Microsoft.AspNetCore.Http;
 using Millrace.Engines;
@@ -14,6 +15,11 @@ public sealed class FootprintTests
     private const string Variables = """
         IMGPROXY_BIND=127.0.0.1:0
         IMGPROXY_ALLOW_LOOPBACK_SOURCE_ADDRESSES=true
+        """;
+
+    private const string Shadow = """
+        <svg xmlns="http://www.w3.org/2000/svg" width="400" height="300"><filter id="f"><feDropShadow/></filter>
+        <g opacity=".8"><rect x="20" y="20" width="340" height="240" fill="teal" filter="url(#f)"/></g></svg>
         """;
 
     private static readonly string[] Unused =
@@ -73,19 +79,40 @@ public sealed class FootprintTests
         Assert.DoesNotContain("terminated unexpectedly", server.Process.Errors, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Server_In256MiB_ConvertsOrRejectsALargeResultWithoutKillingAKernel()
+    [Theory]
+    [InlineData("photo.jpg", "avif", 2400)]
+    [InlineData("large.webp", "gif", 1600)]
+    [InlineData("large.avif", "png", 600)]
+    [InlineData("shadow.svg", "png", 2000)]
+    public async Task Server_In256MiB_ConvertsOrRejectsGrowingRequestsWithoutKillingAKernel(
+        string source, string format, int firstWidth)
     {
         await using var origin = await Origin.StartAsync();
-        origin.Handlers["/a.jpg"] = Results.Bytes(TestFiles.Photo("p04-picos.jpg")).ExecuteAsync;
+        var bytes = await CreateSourceAsync(origin, source);
+        origin.Handlers["/source"] = Results.Bytes(bytes).ExecuteAsync;
         await using var server = await StartInContainerAsync();
 
-        List<int> statuses = [];
-        for (var width = 2400; width <= 2800; width += 100)
-            statuses.Add((await server.GetAsync($"/_/w:{width}/el:1/f:avif/plain/{origin.Address}/a.jpg")).Status);
+        List<string> errors = [];
+        for (var width = firstWidth; width <= firstWidth + 1200; width += 200)
+        {
+            var reply = await server.GetAsync($"/_/w:{width}/el:1/f:{format}/plain/{origin.Address}/source");
+            if (reply.Status != 200) errors.Add(reply.Text);
+        }
 
         Assert.DoesNotContain("terminated unexpectedly", server.Process.Errors, StringComparison.Ordinal);
-        Assert.Equal([200, 422], statuses.Distinct());
+        Assert.NotEmpty(errors);
+        Assert.All(errors, error => Assert.Contains("MB of memory", error, StringComparison.Ordinal));
+    }
+
+    private static async Task<byte[]> CreateSourceAsync(Origin origin, string name)
+    {
+        if (name == "shadow.svg") return Encoding.UTF8.GetBytes(Shadow);
+        var photo = TestFiles.Photo("p2x-kodak13.jpg");
+        if (name == "photo.jpg") return photo;
+        origin.Handlers["/photo.jpg"] = Results.Bytes(photo).ExecuteAsync;
+        await using var server = await ImgproxyProcess.StartAsync(Variables);
+        var format = Path.GetExtension(name)[1..];
+        return (await server.GetAsync($"/_/w:4000/el:1/f:{format}/plain/{origin.Address}/photo.jpg")).Body;
     }
 
     // The kernel is native, as in the packages, because a managed one also has a runtime to fit in.

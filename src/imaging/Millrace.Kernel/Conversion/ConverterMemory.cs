@@ -14,9 +14,10 @@ namespace Millrace.Kernel.Conversion;
 internal static class ConverterMemory
 {
     // Memory use in bytes per pixel, measured at 50 and 74 megapixels and rounded up. The values for output formats
-    // include the encoded data and one filter. The Planes constant is the additional memory of the AVIF decoder. The
-    // Streamed constant applies to source images that are decoded a few rows at a time.
+    // include the encoded data and one filter. The Planes constant is the additional memory for decoding an AVIF grid.
+    // The Streamed constant applies to source images that are decoded a few rows at a time.
     private const int Result = 10;
+    private const int TransparentResult = 15;
     private const int LosslessWebp = 28;
     private const int Avif = 27;
     private const int TransparentAvif = 40;
@@ -27,11 +28,17 @@ internal static class ConverterMemory
     private const int LosslessJxl = 110;
     private const int Bmp = 16;
     private const int Planes = 6;
+    private const int UntiledAvifSource = 20;
+    private const int SvgFilters = 12;
     private const int Streamed = 1;
     private const int Held = 4;
 
     // Bytes per pixel for a decoder outside libvips: its own pixel buffer plus the copy that is passed to libvips.
     private const int Foreign = 12;
+
+    // The histogram from which a palette is chosen grows with the colors of one frame, up to a maximum.
+    private const int Histogram = 32;
+    private const long HistogramBytesMax = 90_000_000;
 
     /// <summary>Estimates the bytes needed by a raster decoder outside libvips, or returns 0 for libvips.</summary>
     public static long EstimateDecoder(ImageHeader header) =>
@@ -47,11 +54,12 @@ internal static class ConverterMemory
         // Random access loads all frames. Sequential access loads one frame, or only a few rows for most formats.
         var isSmart = transform.Crop is not null && (transform.CropGravity ?? transform.Gravity).IsDetected;
         var isTurned = source.IsOriented && (transform.Crop is not null || resultPixels >= pixels);
-        var held = transform.Trim is not null || isSmart || isTurned || source.IsPageSelection
-            ? pixels * source.Frames * GetBufferedBytesPerPixel(source.PixelBytes)
-            : (pixels * GetSourceBytesPerPixel(source.Header, source.PixelBytes)) + GetCropBytes(source, transform);
+        var isHeld = transform.Trim is not null || isSmart || isTurned || source.IsPageSelection;
+        var held = pixels * source.Frames * GetBufferedBytesPerPixel(source.PixelBytes);
+        var decoder = pixels * GetSourceBytesPerPixel(source);
+        var input = isHeld ? Math.Max(decoder, held) : decoder + GetCropBytes(source, transform);
         var depth = source.IsHighBitDepth ? 2 * Held : 0;
-        return held + (resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + depth));
+        return input + (resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + depth));
     }
 
     /// <summary>Estimates the peak memory for an image that is scaled as planes.</summary>
@@ -62,8 +70,17 @@ internal static class ConverterMemory
             resultPixels * (GetResultBytesPerPixel(transform, format, hasAlpha: false) + Held));
 
     /// <summary>Estimates the peak memory for a vector image, which is rendered at the output size.</summary>
-    public static long Estimate(VectorRenderer source, Transform transform, ImageFormat format, long resultPixels) =>
-        resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + (2 * Held));
+    public static long Estimate(VectorRenderer source, Transform transform, ImageFormat format, long resultPixels)
+    {
+        var drawing = (2 * Held) + (source is SvgRenderer { MayUseFilters: true } ? SvgFilters : 0);
+        return resultPixels * (GetResultBytesPerPixel(transform, format, source.HasAlpha) + drawing);
+    }
+
+    /// <summary>Estimates the additional memory for choosing a palette.</summary>
+    public static long EstimatePalette(Transform transform, ImageFormat format, long framePixels) =>
+        (format, transform.Palette) is (ImageFormat.Gif, _) or (ImageFormat.Png, PaletteUse.Always)
+            ? Math.Min(framePixels * Histogram, HistogramBytesMax)
+            : 0;
 
     private static int GetResultBytesPerPixel(Transform transform, ImageFormat format, bool hasAlpha) =>
         transform.OrFormats.Formats.Prepend(format)
@@ -79,11 +96,11 @@ internal static class ConverterMemory
     // Adds 50% because a processing step can keep its input in memory while it produces its output.
     private static int GetBufferedBytesPerPixel(int pixelBytes) => ((pixelBytes * 3) + 1) / 2;
 
-    private static int GetSourceBytesPerPixel(ImageHeader header, int pixelBytes) => header switch
+    private static int GetSourceBytesPerPixel(SourceImage source) => source.Header switch
     {
-        { Format: ImageFormat.Avif } => pixelBytes + Planes,
+        { Format: ImageFormat.Avif } => source.IsAvifGrid ? source.PixelBytes + Planes : UntiledAvifSource,
         { Format: ImageFormat.Jpeg or ImageFormat.Tiff } or { Format: ImageFormat.Png, Progressive: false } => Streamed,
-        _ => GetBufferedBytesPerPixel(pixelBytes),
+        _ => GetBufferedBytesPerPixel(source.PixelBytes),
     };
 
     private static int GetOutputBytesPerPixel(ImageFormat format, bool isLossless, bool hasAlpha) =>
@@ -95,7 +112,7 @@ internal static class ConverterMemory
             (ImageFormat.Heic, _) => isLossless ? LosslessHeic : Heic,
             (ImageFormat.Jxl, _) => isLossless || hasAlpha ? LosslessJxl : Jxl,
             (ImageFormat.Bmp, _) => Bmp,
-            _ => Result,
+            _ => hasAlpha ? TransparentResult : Result,
         };
 
     /// <summary>
@@ -115,8 +132,8 @@ internal static class ConverterMemory
     }
 
     /// <summary>
-    /// Releases free memory of both the managed and native heaps. This runs a full garbage collection, so call it only
-    /// when the kernel is idle.
+    /// Releases free memory of both the managed and native heaps. This runs a full garbage collection, so it is too slow
+    /// for every image.
     /// </summary>
     public static void Release()
     {

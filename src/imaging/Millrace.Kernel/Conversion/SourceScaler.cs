@@ -68,8 +68,8 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
         return (planes ?? ScaleWithLibvips(transform, facts, faces), facts with { Rejection = reason });
 
         bool IsAllowed(IPlanarSource source, ScalePlan plan) => CheckOutputSize(
-            plan, frames: 1, facts.Format, size => ConverterMemory.Estimate(source, transform, facts.Format, size))
-            is null;
+            plan, frames: 1, transform, facts.Format,
+            size => ConverterMemory.Estimate(source, transform, facts.Format, size)) is null;
     }
 
     /// <summary>Evaluates and verifies the image, so that any later failure belongs to another file.</summary>
@@ -96,7 +96,8 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, facts.Format, result);
         Reject(CheckSourceSize(source) ?? CheckMemory(Estimate(0), ConversionFailure.TooManyPixels));
         return Scaler.Scale(
-            source, transform, plan => Reject(CheckOutputSize(plan, source.Frames, facts.Format, Estimate)), faces);
+            source, transform, plan => Reject(CheckOutputSize(plan, source.Frames, transform, facts.Format, Estimate)),
+            faces);
     }
 
     private WorkingImage Render(Transform transform, ImageFormat format, IReadOnlyList<FaceBox> faces)
@@ -105,7 +106,7 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
         _sources.Add(source);
         long Estimate(long result) => ConverterMemory.Estimate(source, transform, format, result);
         return VectorScaler.Scale(
-            source, transform, plan => Reject(CheckOutputSize(plan, frames: 1, format, Estimate)), faces);
+            source, transform, plan => Reject(CheckOutputSize(plan, frames: 1, transform, format, Estimate)), faces);
     }
 
     private static void Reject(ImageDecodeException? error)
@@ -121,7 +122,7 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
     }
 
     private ImageDecodeException? CheckOutputSize(
-        ScalePlan plan, int frames, ImageFormat format, Func<long, long> estimateMemory)
+        ScalePlan plan, int frames, Transform transform, ImageFormat format, Func<long, long> estimateMemory)
     {
         var width = (long)plan.CanvasWidth + plan.Padding.Left + plan.Padding.Right;
         var height = (long)plan.CanvasHeight + plan.Padding.Top + plan.Padding.Bottom;
@@ -129,7 +130,10 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
         var total = Math.Max(width * height * frames, scaledPixels);
         var sideMax = Math.Min(limits.OutputSideMax, format.SideMax());
         if (Math.Max(width, height) <= sideMax && total <= limits.OutputPixelsMax)
-            return CheckMemory(estimateMemory(total), ConversionFailure.OutputTooLarge);
+        {
+            var palette = ConverterMemory.EstimatePalette(transform, format, width * height);
+            return CheckMemory(estimateMemory(total) + palette, ConversionFailure.OutputTooLarge);
+        }
         var found = FormattableString.Invariant(
             $"{width} × {height} with {frames} frame(s), or {total / 1e6:0.0} million pixels");
         var allowed = FormattableString.Invariant(
@@ -140,14 +144,21 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
             + "(Limits:OutputSideMax, Limits:OutputPixelsMax).");
     }
 
-    private ImageDecodeException? CheckMemory(long needed, ConversionFailure failure)
+    private ImageDecodeException? CheckMemory(long estimate, ConversionFailure failure)
     {
-        if (needed <= limits.MemoryBytesMax) return null;
-        var found = FormattableString.Invariant($"The conversion needs about {needed / 1e9:0.0} GB of memory; ");
-        var allowed = FormattableString.Invariant($"the limit is {limits.MemoryBytesMax / 1e9:0.0} GB ");
+        // Some decoders make a copy of the file.
+        var needed = estimate + (2L * file.Bytes.Length);
+        if (needed <= limits.MemoryBytesMax)
+        {
+            // The largest buffers are mapped separately, so they cannot reuse what earlier images have left.
+            if (needed > limits.MemoryBytesMax / 2) ConverterMemory.Release();
+            return null;
+        }
+        var found = FormattableString.Invariant($"The conversion needs about {needed / 1e6:N0} MB of memory; ");
+        var allowed = FormattableString.Invariant($"the limit is {limits.MemoryBytesMax / 1e6:N0} MB ");
         return new(
             failure,
             found + allowed + "(Limits:MemoryBytesMax, Worker:Pool:LargeMemoryBytesMax). "
-            + "Request a smaller size or another format, or remove the crop.");
+            + "Request a smaller size or another format, and remove any crop.");
     }
 }

@@ -31,6 +31,8 @@ internal sealed class SvgRenderer : VectorRenderer
 
     public override bool HasAlpha => true;
 
+    public bool MayUseFilters => _viewport.MayUseFilters;
+
     /// <param name="bytes">A document that <see cref="Imaging.Svg.SvgNormalizer"/> has rewritten.</param>
     public static SvgRenderer Open(byte[] bytes)
     {
