@@ -34,6 +34,11 @@ public sealed record Problem
     public string? RequestId { get; init; }
 
     /// <summary>Formats the title, the detail and the valid values as a message.</summary>
-    public override string ToString() => string.Join(": ", new[] { Title ?? Type, Detail, Allowed }
-        .Where(part => !string.IsNullOrEmpty(part)).Select(part => part!.TrimEnd('.'))) + ".";
+    public override string ToString()
+    {
+        var isRepeated = Title is not null && Detail?.StartsWith(Title, StringComparison.Ordinal) == true;
+        string?[] parts = [isRepeated ? null : Title ?? Type, Detail, Allowed];
+        var given = parts.Where(part => !string.IsNullOrEmpty(part));
+        return string.Join(": ", given.Select(part => part!.TrimEnd('.'))) + ".";
+    }
 }

@@ -37,5 +37,6 @@ export class MillraceError extends Error {
 }
 
 export function describeProblem({ type, title = type, detail, allowed }: Problem): string {
-  return [title, detail, allowed].flatMap((part) => (part ? [part.replace(/\.$/, "")] : [])).join(": ") + ".";
+  const heading = title && detail?.startsWith(title) ? undefined : title;
+  return [heading, detail, allowed].flatMap((part) => (part ? [part.replace(/\.$/, "")] : [])).join(": ") + ".";
 }

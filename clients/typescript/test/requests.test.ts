@@ -72,6 +72,13 @@ test("after a lost response, a deletion affects only the version that it found",
   assert.deepEqual(requests.map((request) => request.headers.get("If-Match")), [null, `"${hash}"`, `"${hash}"`]);
 });
 
+test("an error names its title once", async (context) => {
+  const problem = { type: "damaged", title: "The image is damaged", detail: "The image is damaged: it is truncated." };
+  const { client } = script(context, [new Response(JSON.stringify(problem), { status: 422 })]);
+
+  await assert.rejects(client.originals.upload("a", image), { message: problem.detail });
+});
+
 test("after a lost response, an upload repeats its idempotency key", async (context) => {
   const { client, requests } = script(context, [status(502), ok({ source: "" })]);
 

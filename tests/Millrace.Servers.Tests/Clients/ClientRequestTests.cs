@@ -28,6 +28,13 @@ public sealed class ClientRequestTests
             server.Requests.Select(request => $"{request.Message.Method} {request.Message.Headers.IfMatch}"));
     }
 
+    [Theory]
+    [InlineData("The image is damaged: it is truncated.")]
+    [InlineData("it is truncated.")]
+    public void Problem_NamesItsTitleOnce(string detail) => Assert.Equal(
+        "The image is damaged: it is truncated.",
+        new Client.Problem { Type = "damaged", Title = "The image is damaged", Detail = detail }.ToString());
+
     [Fact]
     public async Task Upload_AfterALostResponse_RepeatsItsIdempotencyKey()
     {
