@@ -43,6 +43,10 @@ public sealed class PreparationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Upload_WithAnOptionInTheFormOfAQuery_NamesTheOption() => Assert.Contains(
+        "'w=300' is not an option", (await _edge.PutAsync(Prepared + "w=300")).Text, StringComparison.Ordinal);
+
+    [Fact]
     public async Task Upload_WithManyFormatsAndAWatermark_UsesSeveralJobs()
     {
         await _edge.PutAsync("/v1/originals/logo.png", 8);

@@ -32,7 +32,11 @@ internal sealed class UrlListImport(OriginalsConnection call, HashSet<string> st
             if (words is [""]) continue;
             var place = $"Line {index + 1} of '{file}'";
             if (words.Length < 2 || !IsUrl(words[0]))
-                throw new UsageException($"{place} needs a URL and a path, as in https://example.com/a.jpg a.jpg.");
+            {
+                throw new UsageException(
+                    $"{place} needs a URL and a path, as in https://example.com/a.jpg a.jpg. To import local images, "
+                    + "name their directory.");
+            }
             var path = call.Names.Normalize(prefix + words[1]);
             if (OriginalPath.Check(path) is { } reason) throw new UsageException($"{place} is invalid. {reason}");
             var url = new Uri(words[0]);

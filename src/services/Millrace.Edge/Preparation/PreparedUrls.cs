@@ -61,6 +61,9 @@ internal sealed class PreparedUrls(
 
     private static Result<ImageUrl, Problem> Parse(OwnerPolicy owner, string source, string entry)
     {
+        var malformed = Array.Find(entry.Trim('/').Split('/'), option => !option.Contains(':'));
+        if (malformed is not null && !owner.Rules.OnlyPresets)
+            return Reject($"'{malformed}' is not an option of the form NAME:VALUE");
         var policy = new MountPolicy(owner.Mount, owner.Rules, Signing, UnsignedOriginals.Directories);
         var target = $"/unsafe/{entry.Trim('/')}/plain/{Uri.EscapeDataString(source)}";
         var result = policy.Parse(owner.Mount.Dialect.Sign(target, Signing));
