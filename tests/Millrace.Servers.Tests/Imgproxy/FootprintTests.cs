@@ -104,6 +104,19 @@ public sealed class FootprintTests
         Assert.All(errors, error => Assert.Contains("MB of memory", error, StringComparison.Ordinal));
     }
 
+    // The search for the border precedes the estimate.
+    [Fact]
+    public async Task Server_In256MiB_DoesNotBlameAShortageOnTheFile()
+    {
+        await using var origin = await Origin.StartAsync();
+        origin.Handlers["/source"] = Results.Bytes(Encoding.UTF8.GetBytes(Shadow)).ExecuteAsync;
+        await using var server = await StartInContainerAsync();
+
+        var reply = await server.GetAsync($"/_/w:3000/el:1/t:10/f:png/plain/{origin.Address}/source");
+
+        Assert.Contains("memory", reply.Text, StringComparison.Ordinal);
+    }
+
     private static async Task<byte[]> CreateSourceAsync(Origin origin, string name)
     {
         if (name == "shadow.svg") return Encoding.UTF8.GetBytes(Shadow);

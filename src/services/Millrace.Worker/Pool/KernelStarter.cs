@@ -13,10 +13,14 @@ internal sealed partial class KernelStarter(
     KernelProgram program, KernelPoolOptions options, ImageLimits limits, WorkerMetrics metrics, TimeProvider time,
     ILogger logger)
 {
+    // The limit on data also counts pages that are never used. It must not be reached before the limit on resident
+    // memory, because most codecs report a failed allocation like a damaged file.
+    private const long UnusedDataBytesMin = 512L << 20;
+
     private readonly KernelSettings _settings = new()
     {
         Limits = options.GetEffectiveImageLimits(limits),
-        DataBytesMax = (options.GetKernelLimits(isLarge: true).MemoryBytes * 3 / 2) + KernelEnvironment.StackBytes,
+        DataBytesMax = GetDataBytesMax(options.GetKernelLimits(isLarge: true).MemoryBytes),
         CpuSecondsMax = (int)Math.Ceiling(options.GetKernelLimits(isLarge: true).Processor.TotalSeconds) + 10,
         VideoTime = options.ConversionTimeout / 2,
         Formats = options.Formats,
@@ -64,6 +68,9 @@ internal sealed partial class KernelStarter(
             }
         }
     }
+
+    private static long GetDataBytesMax(long residentBytes) =>
+        residentBytes + Math.Max(residentBytes / 2, UnusedDataBytesMin) + KernelEnvironment.StackBytes;
 
     // Once a kernel has started with a codec, a timeout indicates an overloaded machine, not a broken library.
     private string? FindBrokenCodec(KernelStartException exception) =>
