@@ -97,7 +97,7 @@ def check_conditions(site: Site) -> None:
 
     def logged() -> List[Any]:
         lines = map(parse_json, site.server.stderr().splitlines())
-        return [line for line in lines if "3164" in json.dumps(line) and tenant.id in json.dumps(line)]
+        return [line for line in lines if line.get("EventId") == 3164 and tenant.id in json.dumps(line)]
 
     fields = {"Tenant": tenant.id, "Hash": sha256(LOGO), "Key": str}
     check_soon("event 3164", logged, [
