@@ -132,8 +132,8 @@ internal static class ConverterMemory
     }
 
     /// <summary>
-    /// Releases free memory of both the managed and native heaps. This runs a full garbage collection, so it is too slow
-    /// for every image.
+    /// Releases free memory of both the managed and native heaps. This runs a full garbage collection, so it is too
+    /// slow for every image.
     /// </summary>
     public static void Release()
     {
