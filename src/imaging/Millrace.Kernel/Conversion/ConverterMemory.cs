@@ -13,7 +13,7 @@ namespace Millrace.Kernel.Conversion;
 /// </summary>
 internal static class ConverterMemory
 {
-    // Memory use in bytes per pixel, measured at 50 and 74 megapixels and rounded up. The values for output formats
+    // Memory use in bytes per pixel, measured at 4 to 74 megapixels and rounded up. The values for output formats
     // include the encoded data and one filter. The Planes constant is the additional memory for decoding an AVIF grid.
     // The Streamed constant applies to source images that are decoded a few rows at a time.
     private const int Result = 10;
