@@ -6,9 +6,9 @@ namespace Millrace.Victim.Objects;
 
 /// <summary>
 /// Runs object store commands. <c>create KEY TEXT</c> and <c>fill KEY BYTES</c> store text or zeros and print the
-/// outcome. <c>delete KEY</c> prints <c>Deleted</c>. <c>live PREFIX FIRST</c> creates and deletes objects concurrently
-/// until the process is killed, and prints <c>? n</c> before a create, <c>+ n</c> after it, <c>b n</c> before a delete,
-/// and <c>- n</c> after it.
+/// outcome. <c>delete KEY</c> prints <c>Deleted</c>, and <c>scrub</c> prints whether the store was scrubbed.
+/// <c>live PREFIX FIRST</c> creates and deletes objects concurrently until the process is killed, and prints <c>? n</c>
+/// before a create, <c>+ n</c> after it, <c>b n</c> before a delete, and <c>- n</c> after it.
 /// </summary>
 internal sealed class CommandInterpreter(IObjectStore store)
 {
@@ -20,6 +20,7 @@ internal sealed class CommandInterpreter(IObjectStore store)
         ["create", var key, var text] => CreateAsync(key, Encoding.UTF8.GetBytes(text)),
         ["fill", var key, var bytes] => CreateAsync(key, new byte[int.Parse(bytes, CultureInfo.InvariantCulture)]),
         ["delete", var key] => DeleteAsync(key),
+        ["scrub"] => ScrubAsync(),
         ["live", var prefix, var first] => RunWorkloadAsync(prefix, int.Parse(first, CultureInfo.InvariantCulture)),
         _ => throw new ArgumentException($"Unknown command '{string.Join(' ', words)}'.", nameof(words)),
     };
@@ -40,6 +41,12 @@ internal sealed class CommandInterpreter(IObjectStore store)
     {
         await store.DeleteAsync(ObjectKey.Parse(key), CancellationToken.None);
         Report("Deleted");
+    }
+
+    private async Task ScrubAsync()
+    {
+        await store.DeleteUnlistedAsync("jobs/a/", hashes: null, CancellationToken.None);
+        Report((await store.TryScrubAsync(CancellationToken.None)).ToString());
     }
 
     private Task RunWorkloadAsync(string prefix, int first) =>

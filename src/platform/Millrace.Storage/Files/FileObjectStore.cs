@@ -76,15 +76,20 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
-        if (length <= _options.RowBytesMax || OriginalKeys.IsIndex(key))
+
+        // The index may use the reserved space, because deleting an original writes to it first.
+        var usesReserve = OriginalKeys.IsIndex(key) || DiskReserve.Admits(length);
+        if (length <= _options.RowBytesMax || usesReserve)
         {
             var bytes = new byte[length];
             await ContentTransfer.ReadAsync(content, bytes, cancellationToken);
-            return await PutAsync(new ObjectRow(CreateHead(key, length), null, bytes), mode, cancellationToken);
+            var row = new ObjectRow(CreateHead(key, length), null, bytes);
+            return await PutAsync(row, mode, usesReserve ? 0 : length, cancellationToken);
         }
         var id = ContentIds.Create(_newId(), key.ToString());
         using var file = await _transfer.WriteAsync(id, content, length, cancellationToken);
-        var outcome = await PutAsync(new ObjectRow(CreateHead(key, length), file.Id, null), mode, cancellationToken);
+        var reference = new ObjectRow(CreateHead(key, length), file.Id, null);
+        var outcome = await PutAsync(reference, mode, bytes: 0, cancellationToken);
         if (outcome == PutOutcome.Stored) _files.MarkCommitted(file.Id);
         return outcome;
     }
@@ -222,10 +227,10 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
             $"The content file of '{key}' is missing from '{_options.Folder}'. Restore it from a backup.");
     }
 
-    private async Task<PutOutcome> PutAsync(ObjectRow row, PutMode mode, CancellationToken cancellationToken)
+    // The bytes are the space that must be free beyond the reserve.
+    private async Task<PutOutcome> PutAsync(
+        ObjectRow row, PutMode mode, long bytes, CancellationToken cancellationToken)
     {
-        // The index may use the reserved space, because deleting an original writes to it first.
-        var bytes = OriginalKeys.IsIndex(row.Head.Key) ? 0 : row.Bytes?.Length ?? 0;
         var (outcome, useless) = await _writer.ExecuteAsync(
             table =>
             {

@@ -87,10 +87,14 @@ internal sealed class ObjectTable : IDisposable
     /// <summary>Moves some of the first rows, up to an ID, to the end. Returns false if there are none.</summary>
     public bool MoveToEnd(long lastId)
     {
+        // The write-ahead log needs twice the size of the rows, and the disk may be almost full.
         using var move = new Statement(
             Connection,
-            "UPDATE objects SET id = id + $shift "
-            + "WHERE id IN (SELECT id FROM objects WHERE id <= $last ORDER BY id LIMIT 128)",
+            """
+            WITH first AS (SELECT id, length(bytes) AS size FROM objects WHERE id <= $last ORDER BY id LIMIT 128),
+                sums AS (SELECT id, total(size) OVER (ORDER BY id) - coalesce(size, 0) AS preceding_bytes FROM first)
+            UPDATE objects SET id = id + $shift WHERE id IN (SELECT id FROM sums WHERE preceding_bytes < 2 << 20)
+            """,
             "$shift", "$last");
         var firstId = Connection.QueryInt64("SELECT coalesce(min(id), 0) FROM objects");
         return move.Run(Math.Max(FindLastId(), lastId) + 1 - firstId, lastId) > 0;
