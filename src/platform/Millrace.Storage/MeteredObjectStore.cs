@@ -54,6 +54,9 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
 
     public Task CompactAsync(CancellationToken cancellationToken) => store.CompactAsync(cancellationToken);
 
+    public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) =>
+        store.KeepsVersionsAsync(cancellationToken);
+
     private static string GetOutcome(bool isThere) => isThere ? StorageOutcome.Done : StorageOutcome.Absent;
 
     private async Task<T> MeterAsync<T>(string operation, Func<Task<T>> call, Func<T, string> outcomeOf)

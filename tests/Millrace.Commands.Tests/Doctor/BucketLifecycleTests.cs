@@ -9,6 +9,8 @@ namespace Millrace.Commands.Tests.Doctor;
 public sealed class BucketLifecycleTests
 {
     private const string Expiration = "<Status>Enabled</Status><Expiration><Days>30</Days></Expiration>";
+    private const string VersionExpiration = "<Status>Enabled</Status>"
+        + "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>";
 
     private static readonly Dictionary<string, string> Destructive = new()
     {
@@ -33,9 +35,23 @@ public sealed class BucketLifecycleTests
             + "<ObjectSizeGreaterThan>9</ObjectSizeGreaterThan></And></Filter>" + Expiration,
         ["tagged"] = "<Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter>" + Expiration,
         ["disabled"] = "<Filter/><Status>Disabled</Status><Expiration><Days>30</Days></Expiration>",
-        ["versions"] = "<Filter/><Status>Enabled</Status>"
-            + "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>"
+        ["versions"] = "<Filter/>" + VersionExpiration
             + "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>",
+    };
+
+    private static readonly Dictionary<string, string> KeepingVersions = new()
+    {
+        ["other"] = "<Filter><Prefix>logs/</Prefix></Filter>" + VersionExpiration,
+        ["other-old-form"] = "<Prefix>logs/</Prefix>" + VersionExpiration,
+        ["part"] = "<Filter><Prefix>millrace/originals/</Prefix></Filter>" + VersionExpiration,
+        ["tagged"] = "<Filter><Tag><Key>temporary</Key><Value>yes</Value></Tag></Filter>" + VersionExpiration,
+        ["small"] = "<Filter><ObjectSizeLessThan>9</ObjectSizeLessThan></Filter>" + VersionExpiration,
+        ["large"] = "<Filter><And><Prefix>millrace/</Prefix>"
+            + "<ObjectSizeGreaterThan>9</ObjectSizeGreaterThan></And></Filter>" + VersionExpiration,
+        ["newer"] = "<Filter/><Status>Enabled</Status><NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays>"
+            + "<NewerNoncurrentVersions>1</NewerNoncurrentVersions></NoncurrentVersionExpiration>",
+        ["disabled"] = "<Filter/>" + VersionExpiration.Replace("Enabled", "Disabled", StringComparison.Ordinal),
+        ["current"] = "<Filter/>" + FormatTransition("GLACIER_IR"),
     };
 
     [Fact]
@@ -63,6 +79,29 @@ public sealed class BucketLifecycleTests
 
         Assert.Equal(warnings, lines.Length);
         Assert.All(lines, line => Assert.Matches("^POOR .*s3:GetLifecycleConfiguration", line));
+    }
+
+    [Theory]
+    [InlineData("Enabled")]
+    [InlineData("Suspended")]
+    public async Task Doctor_WithVersioning_FailsUnlessARuleExpiresAllOldVersions(string versioning)
+    {
+        var complete = KeyValuePair.Create("all", "<Filter><Prefix>mill</Prefix></Filter>" + VersionExpiration);
+        await using var keeping = await StartBucketAsync(200, Format(KeepingVersions), versioning);
+        await using var expiring = await StartBucketAsync(200, Format(KeepingVersions.Append(complete)), versioning);
+
+        Assert.Matches("^BAD .*NoncurrentVersionExpiration", Assert.Single((await RunDoctorAsync(keeping)).Lines));
+        Assert.Empty((await RunDoctorAsync(expiring)).Lines);
+    }
+
+    [Fact]
+    public async Task Doctor_WithVersioningAndUnreadableRules_Fails()
+    {
+        await using var bucket = await StartBucketAsync(403, "<Error><Code>AccessDenied</Code></Error>", "Enabled");
+
+        var (_, lines) = await RunDoctorAsync(bucket);
+
+        Assert.Contains(lines, line => line.StartsWith("BAD ", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -113,12 +152,18 @@ public sealed class BucketLifecycleTests
         ("AWS_REGION", "us-east-1"), ("AWS_EC2_METADATA_DISABLED", "true"),
     ];
 
-    // Responds to requests for the lifecycle rules, and is unavailable otherwise.
-    private static Task<StubServer> StartBucketAsync(int status, string body) => StubServer.StartAsync(context =>
-    {
-        var isLifecycle = context.Request.Query.ContainsKey("lifecycle");
-        context.Response.StatusCode = isLifecycle ? status : StatusCodes.Status503ServiceUnavailable;
-        context.Response.ContentType = "application/xml";
-        return context.Response.WriteAsync(isLifecycle ? body : "", context.RequestAborted);
-    });
+    // Responds to requests for the lifecycle rules and the versioning state, and is unavailable otherwise.
+    private static Task<StubServer> StartBucketAsync(int status, string body, string? versioning = null) =>
+        StubServer.StartAsync(context =>
+        {
+            var state = versioning is null ? "" : $"<Status>{versioning}</Status>";
+            (context.Response.StatusCode, var text) = context.Request.Query.Keys.FirstOrDefault() switch
+            {
+                "lifecycle" => (status, body),
+                "versioning" => (200, $"<VersioningConfiguration>{state}</VersioningConfiguration>"),
+                _ => (StatusCodes.Status503ServiceUnavailable, ""),
+            };
+            context.Response.ContentType = "application/xml";
+            return context.Response.WriteAsync(text, context.RequestAborted);
+        });
 }

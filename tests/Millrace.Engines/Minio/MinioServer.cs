@@ -38,6 +38,9 @@ public sealed class MinioServer : IAsyncDisposable
         await RunClientAsync("admin", "policy", "attach", "test", "limited", "--user", AccessKey);
     }
 
+    /// <param name="action"><c>enable</c> or <c>suspend</c>.</param>
+    public Task SetVersioningAsync(string bucket, string action) => RunClientAsync("version", action, $"test/{bucket}");
+
     public async ValueTask DisposeAsync()
     {
         if (_process is not null) await _process.DisposeAsync();

@@ -157,47 +157,12 @@ public sealed class S3ProbeTests(SharedSwift swift)
         Assert.Equal(isArchive, failure is null);
     }
 
-    [Theory]
-    [InlineData("Enabled", "", true)]
-    [InlineData("Enabled", "<Expiration><Days>3</Days></Expiration>", true)]
-    [InlineData("Enabled",
-        "<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>", false)]
-    [InlineData("Suspended", "", false)]
-    public async Task GetWarnings_WithVersioningButNoExpiry_RecommendsLifecycleRule(
-        string versions, string rule, bool isAdvised)
-    {
-        var options = await swift.OptionsAsync();
-        await using var proxy = await S3Proxy.OpenAsync(options.Endpoint!, (context, _) =>
-        {
-            context.Response.ContentType = "application/xml";
-            if (context.Request.Query.ContainsKey("versioning"))
-            {
-                return context.Response.WriteAsync(
-                    $"<VersioningConfiguration><Status>{versions}</Status></VersioningConfiguration>");
-            }
-            if (rule.Length > 0)
-            {
-                return context.Response.WriteAsync(
-                    $"<LifecycleConfiguration><Rule><ID>a</ID><Status>Enabled</Status>{rule}</Rule>"
-                    + "</LifecycleConfiguration>");
-            }
-            context.Response.StatusCode = StatusCodes.Status404NotFound;
-            return context.Response.WriteAsync("<Error><Code>NoSuchLifecycleConfiguration</Code></Error>");
-        });
-        using var store = swift.Open(options with { Endpoint = proxy.Endpoint });
-
-        var advice = await store.GetWarningsAsync(CancellationToken.None);
-
-        Assert.Equal(isAdvised ? 1 : 0, advice.Count);
-        if (isAdvised) Assert.Contains("NoncurrentVersionExpiration", advice[0], StringComparison.Ordinal);
-    }
-
     [Fact]
-    public async Task GetWarnings_WhenStoreReportsNoVersioning_IsEmpty()
+    public async Task KeepsVersions_WithoutVersioning_IsFalse()
     {
         using var store = swift.Open(await swift.OptionsAsync());
 
-        Assert.Empty(await store.GetWarningsAsync(CancellationToken.None));
+        Assert.False(await store.KeepsVersionsAsync(CancellationToken.None));
     }
 
     [Fact]

@@ -57,19 +57,39 @@ internal static class EngineDiagnostics
     };
 
     private static async Task<IReadOnlyList<Finding>> CheckBucketAsync(
+        string part, S3ObjectStore bucket, CancellationToken cancellationToken) =>
+    [
+        .. await CheckRulesAsync(part, bucket, cancellationToken),
+        .. await CheckVersionsAsync(part, bucket, cancellationToken),
+    ];
+
+    private static async Task<IReadOnlyList<Finding>> CheckRulesAsync(
         string part, S3ObjectStore bucket, CancellationToken cancellationToken)
     {
-        var warnings = ToWarnings(part, await bucket.GetWarningsAsync(cancellationToken));
         try
         {
             var rules = await bucket.FindDestructiveRulesAsync(cancellationToken);
-            return [.. rules.Select(rule => Finding.Error(part, rule)), .. warnings];
+            return [.. rules.Select(rule => Finding.Error(part, rule))];
         }
         catch (ObjectStoreException exception)
         {
             var advice = "Whether a lifecycle rule deletes originals or usage is unknown. This check needs the "
                 + $"permission s3:GetLifecycleConfiguration. {exception.Message}";
-            return [Finding.Warning(part, advice), .. warnings];
+            return [Finding.Warning(part, advice)];
+        }
+    }
+
+    private static async Task<IReadOnlyList<Finding>> CheckVersionsAsync(
+        string part, S3ObjectStore bucket, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var problem = await bucket.FindRetainedVersionsAsync(cancellationToken);
+            return problem is null ? [] : [Finding.Error(part, problem)];
+        }
+        catch (ObjectStoreException exception)
+        {
+            return [Finding.Error(part, $"Erased objects may stay readable as old versions. {exception.Message}")];
         }
     }
 

@@ -64,6 +64,12 @@ public interface IObjectStore
     /// backup is reading the store.
     /// </summary>
     Task<bool> TryScrubAsync(CancellationToken cancellationToken) => Task.FromResult(true);
+
+    /// <summary>
+    /// Returns whether deleted objects can remain in the bucket as old versions, because versioning is enabled or
+    /// suspended. A lifecycle rule does not change the result.
+    /// </summary>
+    Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 }
 
 /// <summary>Specifies whether a write may replace an existing object.</summary>

@@ -4,41 +4,43 @@ using Amazon.S3.Model;
 
 namespace Millrace.Storage.S3;
 
-/// <summary>Checks for bucket settings that make data unreadable, or cause storage costs to grow over time.</summary>
+/// <summary>Checks for bucket settings that make data unreadable, or keep deleted data readable.</summary>
 internal static class S3BucketAdvisor
 {
     // Millrace cannot recreate the objects whose keys start with these prefixes.
     private static readonly (string Prefix, string Contents)[] Irreplaceable =
         [("original", "originals"), ("usage/", "unbilled usage"), ("billing/", "billing records")];
 
-    /// <summary>Describes each lifecycle rule that would delete or archive irreplaceable objects.</summary>
-    public static async Task<IReadOnlyList<string>> FindDestructiveRulesAsync(
+    /// <summary>Reads the rules. A store that does not implement lifecycle rules has none.</summary>
+    public static async Task<List<LifecycleRule>> GetLifecycleRulesAsync(
         IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
     {
-        var rules = await GetLifecycleRulesAsync(client, options, cancellationToken);
-        return [.. rules.Where(AppliesToUntaggedObjects).SelectMany(rule => DescribeHarm(rule, options))];
-    }
-
-    /// <summary>Returns a warning for each problem, including the command that fixes it.</summary>
-    public static async Task<IReadOnlyList<string>> GetWarningsAsync(
-        IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
-    {
-        // In a write-once archive, versioning is enabled deliberately and needs no warning.
-        if (options.WriteOnce || !await IsVersioningEnabledAsync(client, options, cancellationToken)) return [];
         try
         {
-            var rules = await GetLifecycleRulesAsync(client, options, cancellationToken);
-            if (rules.Exists(ExpiresOldVersions)) return [];
+            var request = new GetLifecycleConfigurationRequest { BucketName = options.Bucket };
+            var response = await client.GetLifecycleConfigurationAsync(request, cancellationToken);
+            return response.Configuration?.Rules ?? [];
         }
-        catch (Exception exception) when (S3Failure.IsRequestFailure(exception))
+        catch (AmazonS3Exception exception) when (
+            exception is { ErrorCode: "NoSuchLifecycleConfiguration" } or { StatusCode: HttpStatusCode.NotImplemented })
         {
-            // The check for destructive rules reports that the rules cannot be read.
             return [];
         }
-        return [$"The bucket '{options.Bucket}' has versioning enabled but no lifecycle rule that expires old "
-            + "versions, so deleted objects are retained indefinitely. Add this rule, together with any existing "
-            + "rules: aws s3api put-bucket-lifecycle-configuration --bucket "
-            + $"{options.Bucket} --lifecycle-configuration '{FormatRule(options.Prefix)}'"];
+    }
+
+    /// <summary>Describes each lifecycle rule that would delete or archive irreplaceable objects.</summary>
+    public static IReadOnlyList<string> FindDestructiveRules(List<LifecycleRule> rules, S3ObjectStoreOptions options) =>
+        [.. rules.Where(AppliesToUntaggedObjects).SelectMany(rule => DescribeHarm(rule, options))];
+
+    /// <summary>Says which rule a versioned bucket lacks. Returns null if all old versions expire.</summary>
+    public static string? DescribeRetainedVersions(List<LifecycleRule> rules, S3ObjectStoreOptions options)
+    {
+        if (rules.Exists(rule => ExpiresAllVersions(rule, options.Prefix))) return null;
+        return $"The bucket '{options.Bucket}' has versioning enabled or suspended, so deleted and erased objects stay "
+            + "readable. No lifecycle rule expires all old versions: a rule with another prefix, a tag, a size filter "
+            + "or NewerNoncurrentVersions keeps some. Add this rule, together with any existing rules: aws s3api "
+            + $"put-bucket-lifecycle-configuration --bucket {options.Bucket} --lifecycle-configuration "
+            + $"'{FormatRule(options.Prefix)}'";
     }
 
     private static string FormatRule(string prefix) =>
@@ -47,8 +49,14 @@ internal static class S3BucketAdvisor
          "NoncurrentVersionExpiration": {"NoncurrentDays": 1}, "Expiration": {"ExpiredObjectDeleteMarker": true}}]}
         """.ReplaceLineEndings("");
 
-    private static bool ExpiresOldVersions(LifecycleRule rule) =>
-        rule.Status == LifecycleRuleStatus.Enabled && rule.NoncurrentVersionExpiration is not null;
+    private static bool ExpiresAllVersions(LifecycleRule rule, string storePrefix)
+    {
+        if (rule.NoncurrentVersionExpiration is not { NoncurrentDays: > 0 } expiration) return false;
+        if (expiration.NewerNoncurrentVersions > 0 || !AppliesToUntaggedObjects(rule)) return false;
+        var filtersBySize = GetConditions(rule).Exists(
+            one => one is LifecycleObjectSizeGreaterThanPredicate or LifecycleObjectSizeLessThanPredicate);
+        return !filtersBySize && storePrefix.StartsWith(GetPrefix(rule), StringComparison.Ordinal);
+    }
 
     // Millrace does not tag objects, so a rule that requires a tag matches none of them.
     private static bool AppliesToUntaggedObjects(LifecycleRule rule)
@@ -75,14 +83,13 @@ internal static class S3BucketAdvisor
         }
     }
 
-    private static IEnumerable<string> GetMatchedContents(LifecycleRule rule, string storePrefix)
-    {
+    private static IEnumerable<string> GetMatchedContents(LifecycleRule rule, string storePrefix) =>
+        Irreplaceable.Where(kind => Overlap(GetPrefix(rule), storePrefix + kind.Prefix)).Select(kind => kind.Contents);
+
 #pragma warning disable CS0618 // Stores return the deprecated form of a rule if it was created in that form.
-        var prefix = GetConditions(rule).OfType<LifecyclePrefixPredicate>().FirstOrDefault()?.Prefix ?? rule.Prefix;
+    private static string GetPrefix(LifecycleRule rule) =>
+        GetConditions(rule).OfType<LifecyclePrefixPredicate>().FirstOrDefault()?.Prefix ?? rule.Prefix ?? "";
 #pragma warning restore CS0618
-        return Irreplaceable.Where(kind => Overlap(prefix ?? "", storePrefix + kind.Prefix))
-            .Select(kind => kind.Contents);
-    }
 
     private static bool Overlap(string one, string other) =>
         one.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(one, StringComparison.Ordinal);
@@ -94,37 +101,4 @@ internal static class S3BucketAdvisor
             { } single => [single],
             null => [],
         };
-
-    private static async Task<bool> IsVersioningEnabledAsync(
-        IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = new GetBucketVersioningRequest { BucketName = options.Bucket };
-            var response = await client.GetBucketVersioningAsync(request, cancellationToken);
-            return response.VersioningConfig?.Status == VersionStatus.Enabled;
-        }
-        catch (Exception exception) when (S3Failure.IsRequestFailure(exception))
-        {
-            // The store does not support this request, or the credentials do not permit it.
-            return false;
-        }
-    }
-
-    // A store that does not implement lifecycle rules has none.
-    private static async Task<List<LifecycleRule>> GetLifecycleRulesAsync(
-        IAmazonS3 client, S3ObjectStoreOptions options, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var request = new GetLifecycleConfigurationRequest { BucketName = options.Bucket };
-            var response = await client.GetLifecycleConfigurationAsync(request, cancellationToken);
-            return response.Configuration?.Rules ?? [];
-        }
-        catch (AmazonS3Exception exception) when (
-            exception is { ErrorCode: "NoSuchLifecycleConfiguration" } or { StatusCode: HttpStatusCode.NotImplemented })
-        {
-            return [];
-        }
-    }
 }

@@ -21,6 +21,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     private readonly StoreRetryPolicy _retries;
     private readonly S3Uploader _put;
     private readonly S3Probe _probe;
+    private readonly S3Versioning _versioning;
     private readonly TimeProvider _time;
     private volatile bool _isVerified;
 
@@ -43,6 +44,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         var checksums = new S3Checksums();
         _put = new S3Uploader(_client, _retries, checksums, _options, newId);
         _probe = new S3Probe(_client, _retries, checksums, _options, newId);
+        _versioning = new S3Versioning(_client, _retries, _options, newId);
     }
 
     /// <summary>
@@ -56,19 +58,22 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         _isVerified = true;
     }
 
-    /// <summary>
-    /// Returns warnings about the bucket's settings, each with the command that fixes the problem. The list is empty if
-    /// there are no problems or the settings cannot be read.
-    /// </summary>
-    public Task<IReadOnlyList<string>> GetWarningsAsync(CancellationToken cancellationToken) =>
-        S3BucketAdvisor.GetWarningsAsync(_client, _options, cancellationToken);
+    /// <summary>Says how to fix a bucket that keeps deleted objects indefinitely. Returns null for any other.</summary>
+    /// <exception cref="ObjectStoreException">The versioning state or the rules cannot be read.</exception>
+    public async Task<string?> FindRetainedVersionsAsync(CancellationToken cancellationToken)
+    {
+        // In a write-once archive, versioning is enabled deliberately.
+        if (_options.WriteOnce || !await KeepsVersionsAsync(cancellationToken)) return null;
+        return S3BucketAdvisor.DescribeRetainedVersions(await ReadRulesAsync(cancellationToken), _options);
+    }
 
     /// <summary>Describes each lifecycle rule of the bucket that would delete originals, usage or invoices.</summary>
     /// <exception cref="ObjectStoreException">The rules cannot be read.</exception>
-    public Task<IReadOnlyList<string>> FindDestructiveRulesAsync(CancellationToken cancellationToken) =>
-        _retries.RunAsync(
-            $"read the lifecycle rules of the bucket '{_options.Bucket}'",
-            silence => S3BucketAdvisor.FindDestructiveRulesAsync(_client, _options, silence.Token), cancellationToken);
+    public async Task<IReadOnlyList<string>> FindDestructiveRulesAsync(CancellationToken cancellationToken) =>
+        S3BucketAdvisor.FindDestructiveRules(await ReadRulesAsync(cancellationToken), _options);
+
+    public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) =>
+        _versioning.KeepsVersionsAsync(cancellationToken);
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
@@ -144,6 +149,10 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     public void Dispose() => _client.Dispose();
 
     private string GetS3Key(ObjectKey key) => _options.Prefix + key;
+
+    private Task<List<LifecycleRule>> ReadRulesAsync(CancellationToken cancellationToken) => _retries.RunAsync(
+        $"read the lifecycle rules of the bucket '{_options.Bucket}'",
+        silence => S3BucketAdvisor.GetLifecycleRulesAsync(_client, _options, silence.Token), cancellationToken);
 
     private async Task<StoredObject?> OpenAsync(ObjectKey key, ByteRange? range, InactivityTimeout silence)
     {

@@ -19,13 +19,16 @@ internal sealed class S3Probe(
     private const int RacersMax = 16;
     private const int Races = 3;
 
+    /// <summary>Returns the name of a test object. No key has it, because a segment cannot start with a dot.</summary>
+    public static string CreateKey(S3ObjectStoreOptions options, Guid id) => $"{options.Prefix}.probe/{id:N}";
+
     /// <summary>Runs the checks.</summary>
     /// <exception cref="ObjectStoreException">The store is down or unsuitable.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await tries.RunAsync("access the bucket", FindBucketAsync, cancellationToken);
 
-        var name = CreateProbeKey();
+        var name = CreateKey(options, newId());
         await tries.RunAsync("look up a test object", silence => ExistsAsync(name, silence), cancellationToken);
         await tries.RunAsync("put a test object", silence => CreateAsync(name, "first", silence), cancellationToken);
         if (await tries.RunAsync(
@@ -43,7 +46,7 @@ internal sealed class S3Probe(
     // and was then retried reports that the object already exists.
     private async Task RaceAsync(CancellationToken cancellationToken)
     {
-        var name = CreateProbeKey();
+        var name = CreateKey(options, newId());
         var winners = await Task.WhenAll(Enumerable.Range(0, RacersMax).Select(racer => tries.RunAsync(
             "put a test object", silence => RaceAsync(name, $"racer {racer}", silence), cancellationToken)));
         await DeleteAsync(name, cancellationToken);
@@ -158,9 +161,6 @@ internal sealed class S3Probe(
             "delete a test object", silence => client.DeleteObjectAsync(options.Bucket, name, silence.Token),
             cancellationToken);
     }
-
-    // Cannot collide with an object key, because key segments cannot start with a dot.
-    private string CreateProbeKey() => $"{options.Prefix}.probe/{newId():N}";
 
     private ObjectStoreException CreateBucketException(string sentence, Exception? inner = null)
     {

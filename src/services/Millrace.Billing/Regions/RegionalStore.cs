@@ -46,6 +46,9 @@ internal sealed class RegionalStore(IObjectStore own) : IObjectStore
         }
     }
 
+    public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) =>
+        own.KeepsVersionsAsync(cancellationToken);
+
     private static ObjectKey RemovePrefix(UsageSource source, ObjectKey key) =>
         ObjectKey.Parse(key.ToString()[source.KeyPrefix.Length..]);
 
