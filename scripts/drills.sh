@@ -41,7 +41,7 @@ drills() {
       poison) drill_tests '*FaultTests' ;;
       stop) drill_tests '*EndTests' ;;
       docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
-      upgrade) upgrade_drill 0.6 e5f3592b ;;
+      upgrade) upgrade_drill 0.7 7cb7319a ;;
       *) die "'$name' is a region drill and cannot be combined with single-service drills" ;;
     esac
   done

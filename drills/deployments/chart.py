@@ -12,7 +12,7 @@ from .model import ROOT, CheckError, require, run
 from .runtime import Runtime
 
 CHART = "packaging/helm/millrace"
-LAST_RELEASE = "e5f3592b"
+LAST_RELEASE = "7cb7319a"
 HOSTS = {"host": "images.test", "accountHost": "account.test"}
 TRUST: Json = {"settings": {"Proxies": {"Trusted": ["10.42.7.0/24"]}}}
 PLACEMENT: Json = {
@@ -73,10 +73,11 @@ def check_upgrade(helm: Helm, mode: str, option: str) -> None:
                 pod["serviceAccountName"], pod["volumes"],
                 *(pod["containers"][0].get(key) for key in ("image", "securityContext", "env", "envFrom"))]
 
-    release, values = mode + option, {"mode": mode, "serviceAccountName": "iam", "ingress": {"host": "images.test"}}
+    release = mode + option
+    values = {"mode": mode, "serviceAccountName": "iam", "ingress": {"host": "images.test"}, **TRUST}
     helm.apply(release, values, chart=helm.directory / CHART)
     before = helm.get(release)
-    helm.apply(release, {**values, **TRUST}, option)
+    helm.apply(release, values, option)
     after = helm.get(release)
     require_equal(len(after), 5 if mode == "region" else 1)
     for name, workload in after.items():

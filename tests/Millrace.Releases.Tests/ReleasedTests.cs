@@ -34,3 +34,5 @@ public sealed class Release04Tests() : ReleasedTests("0.4-stored");
 public sealed class Release05Tests() : ReleasedTests("0.5-stored");
 
 public sealed class Release06Tests() : ReleasedTests("0.6-stored");
+
+public sealed class Release07Tests() : ReleasedTests("0.7-stored");

@@ -30,6 +30,7 @@ import v0_3.stored.suite
 import v0_4.stored.suite
 import v0_5.stored.suite
 import v0_6.stored.suite
+import v0_7.stored.suite
 from harness.checks import results, run_section
 from harness.clock import find_libfaketime, restart_on_real_clock
 from harness.server import stop_all
@@ -41,6 +42,7 @@ SUITES = {
     "0.4-stored": v0_4.stored.suite.run,
     "0.5-stored": v0_5.stored.suite.run,
     "0.6-stored": v0_6.stored.suite.run,
+    "0.7-stored": v0_7.stored.suite.run,
     "client": client.suite.run,
 }
 

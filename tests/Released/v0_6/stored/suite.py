@@ -9,17 +9,16 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import shutil
 from typing import Any
 
-from harness.api import AdminServer, sha256
+from harness.api import AdminServer
 from harness.checks import check_match, check_succeeds, run_sections
 from harness.clock import Clock
 from harness.files import extract_data, read_text
-from harness.pixels import describe_png
 from harness.polling import wait_for
 from harness.program import Program
+from harness.recorded import check_cached, check_request
 from harness.refusal import check_refused
 from harness.server import NO_DRAIN_DELAY
 from v0_6 import RELEASE_DIRECTORY
@@ -42,14 +41,8 @@ def check_requests(server: AdminServer, fixture: Any, *groups: str) -> None:
     for group in groups:
         if group == "jobs":
             wait_for_jobs(server, fixture)
-        for expected in fixture["requests"][group]:
-            method, key = "POST" if "body" in expected else "GET", fixture["keys"].get(expected.get("key"), "")
-            response = server.call(method, expected["path"], expected.get("body"), key=key)
-            found = {
-                "status": response.status, "json": response.json, "image": describe_png(response),
-                "sha256": sha256(response.body),
-            }
-            check_match(f"{os.path.basename(server.data)}: {expected['about']}", found, expected["response"])
+        for recorded in fixture["requests"][group]:
+            check_request(server, fixture, recorded)
 
 
 def wait_for_jobs(server: AdminServer, fixture: Any) -> None:
@@ -67,14 +60,10 @@ def check_lost_queue(program: Program, root: str, fixture: Any) -> None:
 
 
 def check_server(program: Program, root: str, fixture: Any) -> None:
-    """A purge finds the results that the release cached, although a later build need not serve them."""
     data = os.path.join(root, "data")
     server = AdminServer(program, data)
     for option, value, count in fixture["cached"]:
-        purged = program.run("pictures", "purge", "first", option, value, "--data", data)
-        check_match(
-            f"cached results with {option} {value}", re.findall(r"(?<!\S)\d+\b", purged.stdout)[:1], [str(count)],
-        )
+        check_cached(program, data, option, value, count)
     check_requests(server, fixture, *GROUPS)
     check_match("exit code after SIGTERM", server.stop(), 0)
     check_succeeds("bill seal", program.run("bill", "seal", "--data", data))

@@ -1,0 +1,38 @@
+"""Repeats the requests that a fixture's expect.json has recorded."""
+from __future__ import annotations
+
+import base64
+import os
+import re
+from typing import Any
+
+from harness.api import sha256
+from harness.checks import check_match, find_mismatch
+from harness.pixels import describe_png
+from harness.polling import retry
+from harness.program import Program
+from harness.server import Server
+
+
+def check_request(server: Server, fixture: Any, recorded: Any) -> None:
+    """Sends a request, and compares the recorded parts of its response. With `repeat`, they may take time to appear."""
+    body = base64.b64decode(fixture["files"][recorded["file"]]) if "file" in recorded else recorded.get("body")
+    method = recorded.get("method", "GET" if body is None else "POST")
+    key = fixture["keys"].get(recorded.get("key"), "")
+
+    def send() -> object:
+        response = server.call(method, recorded["path"], body, recorded.get("headers"), key)
+        return {
+            "status": response.status, "headers": response.headers, "json": response.json,
+            "image": describe_png(response), "sha256": sha256(response.body),
+        }
+
+    expected = recorded["response"]
+    found = retry(send, lambda actual: not find_mismatch(expected, actual)) if recorded.get("repeat") else send()
+    check_match(f"{os.path.basename(server.data)}: {recorded['about']}", found, expected)
+
+
+def check_cached(program: Program, data: str, option: str, value: str, count: int) -> None:
+    """A purge finds the results that the release cached for the site, although a later build need not serve them."""
+    purged = program.run("pictures", "purge", "first", option, value, "--data", data)
+    check_match(f"cached results with {option} {value}", re.findall(r"(?<!\S)\d+\b", purged.stdout)[:1], [str(count)])
