@@ -16,13 +16,15 @@ public sealed class OriginalEventTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
-    public async Task Send_ToEndpointThatListsOtherTypes_IsDelivered()
+    [Theory]
+    [InlineData(OriginalEvent.TypeName)]
+    [InlineData("job.succeeded")]
+    public async Task Send_WithAnyStoredType_IsDeliveredToEndpointThatListsOtherTypes(string storedType)
     {
         await using var receiver = await Receiver.StartAsync(204);
         var endpoint = Sender.Endpoint(receiver.Url) with { Types = ["budget.warning"] };
         await using var sender = Sender.Create(_folder, [endpoint]);
-        var delivery = await ScheduleAsync(sender, receiver.Url + "/photos?token=secret");
+        var delivery = await ScheduleAsync(sender, receiver.Url + "/photos?token=secret", storedType);
 
         await HandleAsync(sender, delivery);
 
@@ -64,7 +66,8 @@ public sealed class OriginalEventTests : IDisposable
         Assert.Equal("original:///a.jpg", data.GetProperty("source").GetString());
     }
 
-    private static async Task<WebhookDelivery> ScheduleAsync(Sender sender, string webhook)
+    private static async Task<WebhookDelivery> ScheduleAsync(
+        Sender sender, string webhook, string type = OriginalEvent.TypeName)
     {
         var id = Guid.CreateVersion7(sender.Time.GetUtcNow());
         var delivery = new WebhookDelivery
@@ -72,7 +75,7 @@ public sealed class OriginalEventTests : IDisposable
             Id = id,
             Tenant = Sender.Tenant,
             MessageId = OriginalEvent.GetMessageId(id),
-            Type = "job.succeeded",
+            Type = type,
             Endpoint = webhook,
             Body = Body,
             State = DeliveryState.Pending,

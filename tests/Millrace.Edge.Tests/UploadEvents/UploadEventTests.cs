@@ -39,16 +39,15 @@ public sealed class UploadEventTests : IAsyncLifetime
         Assert.True(described.TryGetProperty("originalStored", out _));
     }
 
-    // An older sender sends a stored body only if the endpoint lists the delivery's type.
     [Fact]
-    public async Task Upload_ToEndpointThatListsTypes_StoresOneOfThem()
+    public async Task Upload_ToEndpointThatListsOtherTypes_StoresTheTrueType()
     {
         await using var edge = new EventServer(
             await JobServer.StartAsync(EventServer.CreateParts(), ("Webhooks:Endpoints:0:Types:0", "job.failed")));
 
         await edge.PutAsync(Notified);
 
-        Assert.Equal("job.failed", Assert.Single(edge.GetDeliveries()).Type);
+        Assert.Equal("original.stored", Assert.Single(edge.GetDeliveries()).Type);
     }
 
     [Fact]

@@ -22,8 +22,8 @@ public sealed record WebhookDelivery
     public required string MessageId { get; init; }
 
     /// <summary>
-    /// The type to which the endpoint must subscribe. For an <see cref="OriginalEvent"/>, it is any type that the
-    /// endpoint lists, because a sender of release 0.6 discards the messages of other types.
+    /// The stored type. Release 0.7 stored a job's type for an <see cref="OriginalEvent"/>, so read
+    /// <see cref="EventType"/> instead.
     /// </summary>
     public required string Type { get; init; }
 

@@ -15,9 +15,8 @@ internal static partial class DynamoItems
     /// <summary>The attribute of a tenant index item that shows that no writer has reset the item.</summary>
     public const string Token = "k";
 
-    // Release 0.6 reads both attributes. Its totals have unseen records if a recorder of release 0.3 or earlier, which
-    // reset nothing, may have outdated them. Such totals are computed again.
-    private const string InvalidatesTotals = "v";
+    // Totals of release 0.6 have unseen records if a recorder of release 0.3 or earlier, which reset nothing, may have
+    // outdated them. Such totals are computed again. Release 0.7 requires the attribute.
     private const string UnseenRecords = "g";
 
     private const string Sums = "z";

@@ -95,7 +95,6 @@ internal static partial class DynamoItems
         item["d"] = Number(epoch.Delivered);
         item["t"] = Number(epoch.Reaches.ToUnixTimeMilliseconds());
         item["f"] = Number(epoch.HasEnded ? 1 : 0);
-        item[InvalidatesTotals] = Number(1);
 
         // Only ended epochs expire. An unfinished epoch must remain visible, because its usage may be incomplete.
         if (epoch.HasEnded) item[Expires] = Number((epoch.Reaches + keep).ToUnixTimeSeconds());

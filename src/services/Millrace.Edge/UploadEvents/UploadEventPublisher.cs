@@ -4,14 +4,12 @@ using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Preparation;
 using Millrace.Originals;
-using Millrace.Outbound;
 
 namespace Millrace.Edge.UploadEvents;
 
 /// <summary>Hands the event of an upload to the webhook senders. Repeating this creates no second event.</summary>
 internal sealed class UploadEventPublisher(
-    IObjectStore store, WebhookObjects webhooks, JobRepository jobs, WebhookDestinations destinations,
-    TimeProvider time)
+    IObjectStore store, WebhookObjects webhooks, JobRepository jobs, TimeProvider time)
 {
     /// <summary>Returns when the event is durable, or if the upload has no webhook or has been erased.</summary>
     /// <exception cref="ObjectStoreException">The store failed.</exception>
@@ -45,13 +43,12 @@ internal sealed class UploadEventPublisher(
     private WebhookDelivery CreateDelivery(StoredUpload upload, string webhook, PreparationResult? prepared)
     {
         var now = DateTimeOffset.FromUnixTimeMilliseconds(time.GetUtcNow().ToUnixTimeMilliseconds());
-        var subscribed = destinations.Find(upload.Tenant, webhook).Endpoint?.Events ?? [];
         return new()
         {
             Id = upload.Id,
             Tenant = upload.Tenant,
             MessageId = OriginalEvent.GetMessageId(upload.Id),
-            Type = subscribed.DefaultIfEmpty(WebhookEvent.Succeeded).First().ToTypeName(),
+            Type = OriginalEvent.TypeName,
             Endpoint = webhook,
             Body = JsonSerializer.Serialize(OriginalEventDto.Create(upload, prepared, now), ApiJson.Options),
             State = DeliveryState.Pending,
