@@ -53,6 +53,8 @@ public sealed class TestApp : IAsyncDisposable
 
     internal QuarantineRepository Quarantine => _services.GetRequiredService<QuarantineRepository>();
 
+    internal TenantEraser Eraser => _services.GetRequiredService<TenantEraser>();
+
     internal PurgeRepository Purges => _services.GetRequiredService<PurgeRepository>();
 
     internal DatabaseConnector Connector => _services.GetRequiredService<DatabaseConnector>();

@@ -19,9 +19,9 @@ internal sealed class ManagementApi(
     TenantRepository tenants, KeyRepository keys, PlanRepository plans, ExtrasRepository extras, AuditReader audit,
     PurgeRepository purges, WhoAmIEndpoints identities, UrlEndpoints urls, TimeProvider time, TenantNames names,
     OperatorTokens tokens, ReportEndpoints reports, BudgetEndpoints budgets, TenantListEndpoint list, SiteTenant site,
-    Lazy<EdgeUrlSettings> edge)
+    Lazy<EdgeUrlSettings> edge, TenantEraser eraser)
 {
-    private readonly TenantEndpoints _tenants = new(tenants, plans);
+    private readonly TenantEndpoints _tenants = new(tenants, plans, eraser);
     private readonly ExtrasEndpoints _extras = new(
         extras, tenants, new PresetRules(site, new(() => edge.Value.Rules), new(() => edge.Value.HasWatermark)));
 

@@ -35,8 +35,7 @@ public static class ManagementServices
         services.AddSingleton<DatabaseConnector>().AddSingleton<ChangeSignal>().AddSingleton<ChangeLog>();
         services.AddSingleton<DatabaseMigrator>().AddSingleton<SecretEncryptor>().AddSingleton<FeedReaderRegistry>();
         services.AddSingleton(provider => new PlanRepository(GetChangeLog(provider), GetDatabase(provider)));
-        services.AddSingleton(
-            provider => new TenantRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
+        services.AddSingleton(provider => new TenantRepository(GetChangeLog(provider), GetDatabase(provider)));
         services.AddSingleton(
             provider => new KeyRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
         services.AddSingleton(provider => new RegionRepository(GetChangeLog(provider), GetDatabase(provider)));
@@ -51,7 +50,7 @@ public static class ManagementServices
         services.AddSingleton<IOriginalsFeed, DatabaseOriginalsFeed>().AddSingleton<ISignOutLog, AuditSignOutLog>();
         services.AddSingleton<IStatusReceiver, DatabaseStatusReceiver>();
         services.AddSingleton<OverviewReader>().AddSingleton<QuarantineRepository>();
-        services.AddSingleton<Housekeeping>();
+        services.AddSingleton<TenantEraser>().AddSingleton<Housekeeping>();
         services.AddHostedService<DatabaseStartupService>();
         services.AddHostedService(provider => provider.GetRequiredService<Housekeeping>());
         return services;

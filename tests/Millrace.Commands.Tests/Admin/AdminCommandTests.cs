@@ -67,6 +67,23 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
     }
 
     [Fact]
+    public async Task TenantsErase_NeedsConfirmationAndThenFreesTheHostName()
+    {
+        var tenant = await CreateTenantAsync("Leaving");
+        await CreateTenantAsync("Arriving");
+        await server.RunAsync("hosts add Leaving img.leaving.test");
+
+        var unconfirmed = await server.TryRunAsync("tenants erase Leaving");
+        var state = (string?)(await server.GetAsync(tenant))["state"];
+        await server.RunAsync("tenants erase Leaving --yes");
+
+        Assert.Equal((1, "active"), (unconfirmed.Code, state));
+        Assert.Contains("--yes", unconfirmed.Errors, StringComparison.Ordinal);
+        Assert.Equal(1, (await server.TryRunAsync("tenants resume " + tenant.Split('/')[^1])).Code);
+        await server.RunAsync("hosts add Arriving img.leaving.test");
+    }
+
+    [Fact]
     public async Task SourcesAdd_WithInvalidHostName_IsAnErrorThatNamesTheOrigin()
     {
         const string Origin = "https://a\u05D0.example";

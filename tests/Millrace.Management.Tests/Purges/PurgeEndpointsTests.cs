@@ -102,7 +102,7 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
         await _server.SendJsonAsync(HttpMethod.Delete, $"/admin/v1/tenants/{tenant}");
         Assert.False(await feed.IsErasedAsync(Edge, tenant, Cancel));
 
-        await _server.App.Services.GetRequiredService<TenantRepository>().PurgeAsync("tests", Cancel);
+        await _server.App.Services.GetRequiredService<TenantEraser>().EraseExpiredAsync("tests", Cancel);
 
         Assert.True(await feed.IsErasedAsync(Edge, tenant, Cancel));
         Assert.False(await feed.IsErasedAsync(Edge, "unknown", Cancel));

@@ -53,6 +53,7 @@ public sealed class SqliteFaultTests : IDisposable
                 DELETE FROM "__EFMigrationsHistory" WHERE "MigrationId" LIKE '%Second';
                 ALTER TABLE tenants DROP COLUMN "WasSuspended";
                 DROP INDEX "IX_audit_Tenant_Revision"; DROP INDEX "IX_audit_Actor_Revision";
+                DROP TRIGGER audit_values;
                 ALTER TABLE audit DROP COLUMN "Tenant";
                 CREATE TABLE IF NOT EXISTS "__EFMigrationsLock" ("Id" INTEGER PRIMARY KEY, "Timestamp" TEXT NOT NULL);
                 INSERT OR IGNORE INTO "__EFMigrationsLock" VALUES (1, '2026-01-01');

@@ -8,8 +8,7 @@ namespace Millrace.StoredOriginals;
 /// <summary>Stops a deletion that is larger than the user expects. Scripts are never asked a question.</summary>
 internal static class DeletionGuard
 {
-    public static Option<bool> Yes { get; } =
-        new("--yes") { Description = "Give the confirmation that a terminal would ask for." };
+    public static Option<bool> Yes => Confirmation.Yes;
 
     public static Option<int> MaxDelete { get; } = CreateMaxDelete();
 
@@ -27,7 +26,7 @@ internal static class DeletionGuard
     public static bool CanAsk(OriginalsConnection call)
     {
         if (call.IsDryRun || call.Parsed.GetValue(Yes)) return false;
-        if (Console.IsInputRedirected || Console.IsErrorRedirected) return false;
+        if (!Confirmation.HasTerminal) return false;
 
         // Redirected output indicates a script. The trash commands ask anyway, because they delete the last copy.
         var isTrash = call.Parsed.CommandResult.Parent is CommandResult { Command.Name: "trash" };
@@ -38,11 +37,7 @@ internal static class DeletionGuard
     /// <exception cref="RequestRejectedException">The user did not agree.</exception>
     public static async Task ConfirmAsync(OriginalsConnection call, string consequence)
     {
-        if (!CanAsk(call)) return;
-        Console.Error.Write($"{consequence} Continue? [y/N] ");
-        var answer = await Task.Run(Console.In.ReadLine, call.Cancel).WaitAsync(call.Cancel);
-        if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
-            throw new RequestRejectedException("Nothing was changed. To continue without the question, add --yes.");
+        if (CanAsk(call)) await Confirmation.AskAsync(consequence, call.Cancel);
     }
 
     private static Option<int> CreateMaxDelete()

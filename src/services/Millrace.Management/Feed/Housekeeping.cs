@@ -14,7 +14,7 @@ namespace Millrace.Management.Feed;
 /// number of stored cache purges.
 /// </summary>
 internal sealed partial class Housekeeping(
-    DatabaseConnector database, ChangeLog changes, TenantRepository tenants, PurgeRepository purges,
+    DatabaseConnector database, ChangeLog changes, TenantEraser eraser, PurgeRepository purges,
     IOptions<StoreOptions> options, TimeProvider time, ILogger<Housekeeping> log) : BackgroundService
 {
     private const string Actor = "millrace";
@@ -29,12 +29,8 @@ internal sealed partial class Housekeeping(
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         await purges.CompactAsync(cancellationToken);
-        if (!_clockGuard.IsStable()) return;
-        for (var round = 0; round < RoundsMax && await HasTenantsToPurgeAsync(cancellationToken); round++)
-        {
-            LogPurged(await tenants.PurgeAsync(Actor, cancellationToken));
-        }
-        await DeleteRevokedKeysAsync(cancellationToken);
+        if (_clockGuard.IsStable()) await ExpireAsync(cancellationToken);
+        await eraser.EraseHistoryAsync(cancellationToken);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -59,6 +55,15 @@ internal sealed partial class Housekeeping(
         {
             // The host is shutting down.
         }
+    }
+
+    private async Task ExpireAsync(CancellationToken cancellationToken)
+    {
+        for (var round = 0; round < RoundsMax && await HasTenantsToPurgeAsync(cancellationToken); round++)
+        {
+            LogPurged(await eraser.EraseExpiredAsync(Actor, cancellationToken));
+        }
+        await DeleteRevokedKeysAsync(cancellationToken);
     }
 
     // Runs a read-only query first, to avoid starting a write transaction when there is nothing to purge.

@@ -17,6 +17,9 @@ namespace Millrace.Management.Purges;
 internal sealed class PurgeRepository(
     ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options, TimeProvider time)
 {
+    /// <summary>The audit action of a requested purge.</summary>
+    public const string PurgeAction = "cache.purge";
+
     /// <summary>The rows per tenant. It exceeds every allowed <see cref="StoreOptions.PurgesPerMinute"/>.</summary>
     public const int TenantRowsMax = 1_000;
 
@@ -154,9 +157,8 @@ internal sealed class PurgeRepository(
         var scope = PurgeScope.Create(tenant, body.Source, body.Tag);
         var added = await AppendAsync(change, above: 0);
         (added.Tenant, added.Scope) = (tenant, scope.ToString());
-        // The query string of a source can contain credentials.
-        var selection = $"source {body.Source?.Split('?')[0] ?? "(any)"}, tag {body.Tag ?? "(any)"}";
-        change.Audit("cache.purge", GetSubject(added.Position), null, selection, tenant);
+        var selection = $"source {AuditUrls.RedactUrl(body.Source) ?? "(any)"}, tag {body.Tag ?? "(any)"}";
+        change.Audit(PurgeAction, GetSubject(added.Position), null, selection, tenant);
         return new CachePurge(added.Position, added.At, scope);
     }
 

@@ -1,6 +1,9 @@
 namespace Millrace.Management.Store;
 
-/// <summary>An audit log entry. Database triggers make the table append-only.</summary>
+/// <summary>
+/// An audit log entry. Database triggers make the table append-only, except that the values of an erased tenant's
+/// entries can be cleared.
+/// </summary>
 internal sealed class AuditRow
 {
     public required long Revision { get; set; }

@@ -116,7 +116,7 @@ internal sealed class Change(
     /// </summary>
     public void SkipAudit() => (SkipsAudit, counter.Revision) = (true, Revision - 1);
 
-    /// <summary>Adds an audit log entry. The values must not contain secrets.</summary>
+    /// <summary>Adds an audit log entry. The values must not contain secrets, except in URLs.</summary>
     /// <param name="action">The action, for example <c>tenant.suspend</c>.</param>
     /// <param name="subject">The affected resource, for example <c>tenant/t-…</c>.</param>
     /// <param name="before">The previous value as JSON or text, or null if there was none.</param>
@@ -134,8 +134,8 @@ internal sealed class Change(
             Action = action,
             Subject = subject,
             Tenant = tenant,
-            Before = before,
-            After = after,
+            Before = AuditUrls.RedactText(before),
+            After = AuditUrls.RedactText(after),
         });
     }
 

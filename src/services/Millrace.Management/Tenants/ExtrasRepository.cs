@@ -18,6 +18,9 @@ namespace Millrace.Management.Tenants;
 /// </summary>
 public sealed class ExtrasRepository
 {
+    /// <summary>The audit action of a change to the settings.</summary>
+    internal const string ChangeAction = "tenant.extras";
+
     private const int PairsMax = 4;
     private const int SourcesMax = 100;
     private const int PresetsMax = 100;
@@ -107,7 +110,7 @@ public sealed class ExtrasRepository
         if (text.Length > bytesMax)
             return ManagementError.Limit($"The total size of a tenant's settings must not exceed {bytesMax} bytes.");
         row.Extras = _sealing.Encrypt(text, row.Id);
-        change.Audit("tenant.extras", $"tenant/{row.Id}", FormatForAudit(before), FormatForAudit(after));
+        change.Audit(ChangeAction, $"tenant/{row.Id}", ExtrasAuditText.Format(before), ExtrasAuditText.Format(after));
         return null;
     }
 
@@ -138,29 +141,6 @@ public sealed class ExtrasRepository
             change.Db.Hosts.Add(new HostRow { Host = host, Tenant = tenant });
         return null;
     }
-
-    // The audit text includes names and URLs but no secrets.
-    private static string FormatForAudit(TenantExtras extras) => string.Join("; ",
-        $"signing pairs {string.Join(' ', extras.SigningPairs)}",
-        $"sources {string.Join(' ', extras.Sources.Select(FormatForAudit))}",
-        $"originals {string.Join(' ', extras.Originals ?? [])}",
-        $"presets {string.Join(' ', extras.Presets.Select(preset => $"{preset.Key}={preset.Value}"))}",
-        $"hosts {string.Join(' ', extras.Hosts)}",
-        $"pictures {(extras.Pictures?.AllowsUnsigned == true ? "unsigned" : "signed")} {extras.Pictures?.Fallback}",
-        $"dialects {string.Join(", ", (extras.Dialects ?? []).Select(DialectForm.From).Select(FormatForAudit))}",
-        $"endpoints {string.Join(' ', extras.Endpoints.Select(endpoint => $"{endpoint.Name}={endpoint.Url}"))}")
-        + string.Concat((extras.Budgets ?? []).Select(FormatForAudit));
-
-    private static string FormatForAudit(AllowedSource source) =>
-        $"{source.Scheme}://{(source.HostSuffix is ['.', ..] ? "*" : "")}{source.HostSuffix}"
-        + (source.Port is { } port ? $":{port}" : "");
-
-    private static string FormatForAudit(TenantBudget budget) =>
-        $"; {budget.Owner} budget {budget.Conversions} {(budget.IsHard ? "hard" : "soft")}"
-        + string.Concat(budget.Alerts.Select(alert => $", {alert.Percent}% in {alert.At:yyyy-MM}"));
-
-    private static string FormatForAudit(DialectForm dialect) =>
-        JsonSerializer.Serialize(dialect, TenantJson.Default.DialectForm);
 
     private static string? Check(TenantExtras before, TenantExtras after) =>
         Check(after) ?? TenantDialectCheck.Check(after)

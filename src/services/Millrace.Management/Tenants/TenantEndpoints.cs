@@ -10,7 +10,7 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Tenants;
 
 /// <summary>The tenant endpoints under <c>/admin/v1/tenants</c>, and <c>GET /v1/account</c>.</summary>
-internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository plans)
+internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository plans, TenantEraser eraser)
 {
     public const string Prefix = "/admin/v1/tenants";
 
@@ -69,6 +69,14 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
             Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound],
         }, DeleteAsync);
+        map.Post("/{tenant}:erase", Owner, new("eraseTenant", "Erase a tenant without a grace period")
+        {
+            Description = "Permanently removes the tenant's name, keys, host names and settings, including those in "
+                + "the audit log. The edges erase its stored data in their next cleanup. With the tenant's ID, this "
+                + "operation is idempotent.",
+            Responses = [Response.NoContent],
+            Problems = [ProblemKinds.ResourceNotFound],
+        }, EraseAsync);
     }
 
     private static Operation DefineStateChange(string name, string summary) => new(name, summary)
@@ -127,6 +135,12 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
     {
         var outcome = await tenants.DeleteAsync(call.Caller.Actor, call.Tenant, null, call.RequestAborted);
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
+    }
+
+    private async Task<ApiResponse> EraseAsync(ApiRequest call)
+    {
+        var refusal = await eraser.EraseAsync(call.Caller.Actor, call.Tenant, call.RequestAborted);
+        return refusal is null ? ApiResponse.NoContent : ManagementErrors.ToProblem(refusal);
     }
 
     private static async Task<ApiResponse> SetStateAsync(

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Options;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Management.Plans;
@@ -20,15 +19,13 @@ public sealed class TenantRepository
 
     private const int NameMax = 200;
     private const int IdLength = 22;
-    private const int PurgeMax = 100;
     private const string IdAlphabet = "abcdefghijklmnopqrstuvwxyz0123456789";
 
     private readonly ChangeLog _changes;
     private readonly DatabaseConnector _database;
-    private readonly StoreOptions _options;
 
-    internal TenantRepository(ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options) =>
-        (_changes, _database, _options) = (changes, database, options.Value);
+    internal TenantRepository(ChangeLog changes, DatabaseConnector database) =>
+        (_changes, _database) = (changes, database);
 
     /// <summary>Returns whether a text has the form of a generated tenant ID.</summary>
     public static bool IsId(string text) =>
@@ -118,18 +115,6 @@ public sealed class TenantRepository
         var rows = await _database.ReadAsync(db => db.TenantPlans.AsNoTracking()
             .Where(row => row.Tenant == tenant).OrderBy(row => row.Revision).ToListAsync(cancellationToken));
         return [.. rows.Select(row => new TenantPlan(row.From, row.Plan))];
-    }
-
-    /// <summary>
-    /// Purges a batch of deleted tenants whose grace period has ended. Removes their names, settings, host names and
-    /// keys, but retains their IDs so that they are never reused.
-    /// </summary>
-    /// <returns>The number of tenants purged. After a full batch, more may remain.</returns>
-    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public async Task<int> PurgeAsync(string actor, CancellationToken cancellationToken)
-    {
-        var outcome = await _changes.RunAsync<int>(actor, PurgeAsync, cancellationToken);
-        return outcome.Value;
     }
 
     internal static TenantView ToView(TenantRow row) => new(
@@ -285,25 +270,4 @@ public sealed class TenantRepository
     private static ManagementError? CheckName(string name) => PlainText.IsValid(name, NameMax) && name.Trim().Length > 0
         ? null
         : ManagementError.Invalid($"The tenant name must have 1 to {NameMax} characters and no control characters.");
-
-    private async Task<Result<int, ManagementError>> PurgeAsync(Change change)
-    {
-        var before = change.Now - _options.DeletionGrace;
-        var rows = await change.Db.Tenants
-            .Where(row => row.DeletedAt != null && row.DeletedAt <= before && !row.IsRemoved)
-            .OrderBy(row => row.DeletedAt).Take(PurgeMax).ToListAsync(change.CancellationToken);
-        foreach (var row in rows)
-        {
-            (row.Name, row.Overrides, row.Extras, row.IsRemoved) = ("", null, null, true);
-            change.Db.Hosts.RemoveRange(
-                await change.Db.Hosts.Where(host => host.Tenant == row.Id).ToListAsync(change.CancellationToken));
-            foreach (var key in await change.Db.Keys
-                .Where(key => key.Tenant == row.Id && !key.IsRemoved).ToListAsync(change.CancellationToken))
-            {
-                (key.Name, key.RevokedAt, key.IsRemoved) = ("", change.Now, true);
-            }
-            change.Audit("tenant.purge", $"tenant/{row.Id}", null, null);
-        }
-        return rows.Count;
-    }
 }
