@@ -15,6 +15,12 @@ internal sealed record AdminCommand(string Name, string Description, Formattable
 {
     public static readonly Argument<string> Tenant = new("tenant") { Description = "Tenant name or ID." };
 
+    /// <summary>The option of a <c>put</c> command that <see cref="AdminCall.KeepFields"/> reads.</summary>
+    public static readonly Option<bool> Replace = new("--replace")
+    {
+        Description = "Reset the fields that are not given to their defaults, instead of keeping their values.",
+    };
+
     private static readonly Option<int> Limit =
         RoleOptions.Integer("--limit", "Maximum number of items to list.", 1000, 1, int.MaxValue);
 
@@ -133,4 +139,14 @@ internal sealed record AdminCommand(string Name, string Description, Formattable
 
 /// <summary>One run of an <see cref="AdminCommand"/>.</summary>
 /// <param name="Path">The request path, relative to <c>/admin/v1/</c>.</param>
-internal sealed record AdminCall(AdminClient Client, ParseResult Parsed, string Path, CancellationToken Cancel);
+internal sealed record AdminCall(AdminClient Client, ParseResult Parsed, string Path, CancellationToken Cancel)
+{
+    /// <summary>Returns the fields from which a <c>put</c> command starts: none with <c>--replace</c>.</summary>
+    /// <param name="current">The resource, or null if it does not exist.</param>
+    public JsonObject KeepFields(JsonNode? current, params IReadOnlyList<string> names)
+    {
+        if (current is null || Parsed.GetValue(AdminCommand.Replace)) return [];
+        var kept = current.AsObject().Where(field => names.Contains(field.Key));
+        return new(kept.Select(field => KeyValuePair.Create(field.Key, field.Value?.DeepClone())));
+    }
+}

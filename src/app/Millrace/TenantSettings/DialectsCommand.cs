@@ -52,27 +52,35 @@ internal static class DialectsCommand
         "dialects", "Manages the URL dialects in which tenants' images are served.",
         Declare("list", "Lists a tenant's dialects. A tenant without dialects is served imgproxy URLs.", []).Show(),
         Declare(
-            "put", "Adds a dialect, or replaces the entry with the same dialect, path prefix and host. Only the listed "
-                + "dialects are served, so also add imgproxy to keep its URLs.",
-            Fields).Update(Put),
+            "put", "Adds a dialect, or changes the given fields of the entry with the same dialect, path prefix and "
+                + "host. Only the listed dialects are served, so also add imgproxy to keep its URLs.",
+            Fields, Replace).Run(PutAsync),
         Declare("remove", "Removes the entry with this dialect, path prefix and host.", Identity).Update(Remove));
 
     private static (string, Symbol) Define<T>(string field, string option, string description) =>
         (field, new Option<T>(option) { Description = description });
 
-    private static AdminCommand Declare(string name, string description, (string Field, Symbol Input)[] fields) =>
+    private static AdminCommand Declare(
+        string name, string description, (string Field, Symbol Input)[] fields, params Symbol[] others) =>
         new(name, description, $"tenants/{Tenant}/dialects")
         {
-            Inputs = [.. fields.Select(field => field.Input)],
+            Inputs = [.. fields.Select(field => field.Input), .. others],
             Print = Write,
         };
 
-    private static void Put(JsonObject setting, ParseResult parsed)
+    private static async Task<int> PutAsync(AdminCall call)
     {
-        var (list, dialect) = (setting[Field]!.AsArray(), SetFields([], Fields, parsed));
-        var index = list.Select(Identify).ToList().IndexOf(Identify(dialect));
-        if (index < 0) list.Add(dialect);
-        else list[index] = dialect;
+        var (setting, tag) = await call.Client.GetVersionAsync(call.Path, call.Cancel);
+        var (list, names) = (setting[Field]!.AsArray(), Array.ConvertAll(Fields, field => field.Field));
+        var index = list.Select(Identify).ToList().IndexOf(Identify(SetFields([], Identity, call.Parsed)));
+        if (index < 0)
+        {
+            index = list.Count;
+            list.Add(new JsonObject());
+        }
+        list[index] = SetFields(call.KeepFields(list[index], names), Fields, call.Parsed);
+        var stored = await call.Client.PutAsync(call.Path, setting, tag, call.Cancel);
+        return call.Client.Print(stored, each => JsonOutput.WriteFields(each[Field]![index]!, names));
     }
 
     private static void Remove(JsonObject setting, ParseResult parsed)
@@ -91,7 +99,7 @@ internal static class DialectsCommand
     {
         var list = setting[Field]!.AsArray();
         if (list.Count == 0) Console.Error.WriteLine("The tenant has no dialects, so it is served imgproxy URLs.");
-        else JsonOutput.WriteTable(list, "name", "pathPrefix", "host", "baseUrl", "sizes", "allowUnsigned");
+        else JsonOutput.WriteTable(list, "name", "pathPrefix", "host", "baseUrl", "sources", "sizes", "allowUnsigned");
     }
 
     private static int[] ParseQualities(ArgumentResult result)
