@@ -101,6 +101,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
     {
         _app.Use(next => _pipeline = next);
         _app.UseMiddleware<BrowserGuard>();
+        _app.UseSecureCookies();
         if (options.FindManual() is { } manual) UseManual(manual);
         _app.UseRouting();
         _app.UseAuthentication();

@@ -75,6 +75,22 @@ public sealed class RequestTests(ConsoleFixture console)
         Assert.Equal(HttpStatusCode.SeeOther, local.StatusCode);
     }
 
+    // The request reaches the server as plain HTTP, as it does through a proxy that is not listed.
+    [Theory]
+    [InlineData("https", true)]
+    [InlineData("http", false)]
+    public async Task SignIn_SetsASecureCookieIfThePageWasLoadedOverHttps(string scheme, bool isSecure)
+    {
+        var server = await console.GetServerAsync();
+        using var client = server.CreateClient();
+        client.DefaultRequestHeaders.Add("Origin", $"{scheme}://{server.Url.Authority}");
+        using var form = new FormUrlEncodedContent([new("credential", server.OwnerToken)]);
+
+        using var response = await client.PostAsync("console/sign-in", form, Cancel);
+
+        Assert.Equal(isSecure, response.Headers.GetValues("Set-Cookie").Single().Split("; ").Contains("secure"));
+    }
+
     [Fact]
     public async Task SignIn_WithAnUnusableCredential_SetsNoCookie()
     {

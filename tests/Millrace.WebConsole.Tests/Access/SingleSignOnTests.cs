@@ -21,6 +21,25 @@ public sealed class SingleSignOnTests(SingleSignOnTests.Site site) : IClassFixtu
         Assert.InRange(handler.CookieContainer.GetCookieHeader(site.Url).Length, 1, 1500);
     }
 
+    // The provider's redirect does not tell how the console was loaded, so only the first request has these headers.
+    [Fact]
+    public async Task SignIn_FromAPageThatWasLoadedOverHttps_SetsASecureCookie()
+    {
+        using var handler = new SocketsHttpHandler();
+        using var client = new HttpClient(handler) { BaseAddress = site.Url };
+        using var begin = new HttpRequestMessage(HttpMethod.Get, "sign-in/oidc");
+        begin.Headers.Add("Referer", $"https://{site.Url.Authority}/console/sign-in");
+        begin.Headers.Add("Sec-Fetch-Site", "same-origin");
+        using var choice = await client.SendAsync(begin, Cancel);
+
+        // A browser would return these cookies over HTTPS.
+        foreach (var cookie in handler.CookieContainer.GetAllCookies().ToList()) cookie.Secure = false;
+        using var response = await client.GetAsync($"{choice.RequestMessage!.RequestUri}?user=employee", Cancel);
+
+        var cookies = handler.CookieContainer.GetAllCookies();
+        Assert.True(cookies.Single(each => each.Name.StartsWith("millrace-session", StringComparison.Ordinal)).Secure);
+    }
+
     // The member has the employee's verified address and a listed group, but lacks the required claim.
     [Theory]
     [InlineData("guest", "role-missing")]

@@ -22,6 +22,7 @@ internal sealed partial class OidcSignIn(
     public const string Path = SiteMap.SignInPath + "/oidc";
 
     private const int ReasonLengthMax = 500;
+    private const string HttpsItem = "https";
 
     private static readonly string[] NameClaims = ["name", "preferred_username", "email"];
 
@@ -56,9 +57,11 @@ internal sealed partial class OidcSignIn(
     public async Task BeginAsync(HttpContext context)
     {
         var destination = SiteMap.GetDestination(context.Request.Query["next"], isOperator: true);
+        var properties = new AuthenticationProperties { RedirectUri = $"{context.Request.PathBase}/{destination}" };
+        if (SecureCookies.IsHttpsPage(context)) properties.Items[HttpsItem] = "true";
         try
         {
-            await context.ChallengeAsync(Scheme, new() { RedirectUri = $"{context.Request.PathBase}/{destination}" });
+            await context.ChallengeAsync(Scheme, properties);
         }
         catch (Exception exception) when (exception is InvalidOperationException or HttpRequestException
             or OpenIdConnectProtocolException or ArgumentException or OperationCanceledException)
@@ -72,6 +75,7 @@ internal sealed partial class OidcSignIn(
     public override async Task TicketReceived(TicketReceivedContext context)
     {
         var (properties, http) = (context.Properties!, context.HttpContext);
+        if (properties.Items.ContainsKey(HttpsItem)) SecureCookies.SetHttpsPage(http);
         var id = new JsonWebToken(properties.GetTokenValue("id_token"));
         try
         {
