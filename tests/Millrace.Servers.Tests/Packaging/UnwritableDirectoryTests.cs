@@ -53,6 +53,19 @@ public sealed class UnwritableDirectoryTests : IDisposable
         Assert.Contains($"chown -R 0 '{_files["data"]}'", process.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task FullTemporaryDirectory_StopsImgproxyWithTheRemedy()
+    {
+        await using var process = Start(
+            "mkdir full; mount -t tmpfs -o size=4k none full; echo >full/file; "
+            + "export TMPDIR=$PWD/full IMGPROXY_BIND=127.0.0.1:0",
+            "imgproxy");
+
+        Assert.Equal(2, await process.WaitForExitAsync());
+        Assert.Matches("/full/.* free space", process.Errors);
+        Assert.DoesNotContain("   at ", process.Errors, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("serve", "", true)]
     [InlineData("serve", "/mnt/cach", true)]

@@ -4,7 +4,7 @@ namespace Millrace.Queue.Sqlite;
 /// Thrown when the embedded queue or poison ledger cannot open its database. The message explains the cause and the
 /// fix.
 /// </summary>
-public sealed class SqliteOpenException : Exception
+public sealed class SqliteOpenException : IOException
 {
     /// <summary>Creates the exception with a message for the operator and an optional inner exception.</summary>
     public SqliteOpenException(string message, Exception? cause = null)

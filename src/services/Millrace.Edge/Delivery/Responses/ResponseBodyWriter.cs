@@ -31,9 +31,9 @@ internal sealed partial class ResponseBodyWriter(
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(5);
 
     private readonly FairLimiter _memory = new(ProcessMemory.Limit(64L << 20, divisor: 16));
-    private readonly FairLimiter _disk = new(4L << 30);
+    private readonly SpoolQuota _spool = new(GetDirectory(cache.Value), ProcessMemory.Limit(4L << 30, divisor: 8));
     private readonly FailureBackoff _failures = new(failuresMax: 1, time);
-    private readonly string _directory = cache.Value.IsOn ? cache.Value.Folder : Path.GetTempPath();
+    private readonly string _directory = GetDirectory(cache.Value);
 
     public async ValueTask WriteAsync(HttpContext context, string tenant, ReadOnlyMemory<byte> bytes, IDisposable owner)
     {
@@ -86,6 +86,8 @@ internal sealed partial class ResponseBodyWriter(
         }
     }
 
+    private static string GetDirectory(ImageCacheOptions cache) => cache.IsOn ? cache.Folder : Path.GetTempPath();
+
     private async Task<bool> CompletesWithinAsync(Task flush, TimeSpan remaining)
     {
         if (remaining <= TimeSpan.Zero) return false;
@@ -105,7 +107,7 @@ internal sealed partial class ResponseBodyWriter(
     {
         using var stall = new CancellationTokenSource(StallTimeout, time);
         using var inMemory = rest.Length <= BufferedBodyBytesMax ? _memory.TryEnter(tenant, rest.Length) : null;
-        using var onDisk = inMemory is null ? _disk.TryEnter(tenant, rest.Length) : null;
+        using var onDisk = inMemory is null ? _spool.TryEnter(tenant, rest.Length) : null;
         await using var file = onDisk is null ? null : TryCreateSpool(rest.Length);
         Stream? copy = inMemory is null ? null : new MemoryStream(rest.ToArray());
         if (file is not null) copy = await TryFillAsync(file, () => file.WriteAsync(rest).AsTask());
@@ -118,7 +120,7 @@ internal sealed partial class ResponseBodyWriter(
         HttpContext context, string tenant, Task flush, StoredObject stored, long restBytes)
     {
         using var stall = new CancellationTokenSource(StallTimeout, time);
-        using var onDisk = _disk.TryEnter(tenant, restBytes);
+        using var onDisk = _spool.TryEnter(tenant, restBytes);
         await using var file = onDisk is null ? null : TryCreateSpool(restBytes);
         var rest = stored.Content;
         if (file is not null)
