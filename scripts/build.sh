@@ -80,7 +80,7 @@ precompile() {
     -t:ResolveFrameworkReferences -getItem:ResolvedCrossgen2Pack | sed -n 's/.*"PackageDirectory": "\(.*\)".*/\1/p')
   [ -n "$compiler" ] || die "the ReadyToRun compiler could not be restored"
   mapfile -t references < <(dotnet --list-runtimes |
-    sed -nE 's/^(\S+) (10\.\S+) \[(.*)\]$/\1 \3\/\2/p' | awk '{ newest[$1] = $2 } END { for (name in newest) print "-r\n" newest[name] "/*.dll" }')
+    sed -nE 's/^(\S+) (11\.\S+) \[(.*)\]$/\1 \3\/\2/p' | awk '{ newest[$1] = $2 } END { for (name in newest) print "-r\n" newest[name] "/*.dll" }')
   "$compiler/tools/crossgen2" "$1"/{[Mm]illrace*,Microsoft.EntityFrameworkCore*,Microsoft.Data.Sqlite,OpenTelemetry*,System.CommandLine}.dll \
     --optimize --single-file-compilation --out-near-input -r "$1/*.dll" "${references[@]}" >/dev/null
   for file in "$1"/*.ni.dll; do mv "$file" "${file%.ni.dll}.dll"; done

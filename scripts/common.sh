@@ -16,7 +16,7 @@ timed() {
 }
 
 need_dotnet() {
-  type -P dotnet >/dev/null || die "the .NET SDK 10 is missing; install dotnet-sdk-10.0 from your distribution or Microsoft"
+  type -P dotnet >/dev/null || die "the .NET SDK 11 is missing; install dotnet-sdk-11.0 from your distribution or Microsoft"
 }
 
 # apt_mirror ORIGIN: prints the apt source of the distribution itself. Other vendors' sources have a main component too.

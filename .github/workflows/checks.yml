@@ -13,7 +13,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - uses: actions/setup-node@v5
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - uses: mamba-org/setup-micromamba@v3
       - run: sudo --preserve-env=DOTNET_ROOT env "PATH=$PATH" ./dev checks
       - uses: actions/upload-artifact@v6

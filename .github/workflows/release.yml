@@ -28,7 +28,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with: { global-json-file: global.json }
       - uses: actions/setup-node@v5
-        with: { node-version: 22 }
+        with: { node-version: 26 }
       - uses: actions/download-artifact@v7
         with: { name: package, path: artifacts/package }
       - name: Convert an image on the oldest supported system

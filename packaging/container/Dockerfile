@@ -2,7 +2,7 @@
 #   docker build -f packaging/container/Dockerfile -t millrace .
 # docs/install.md describes the build arguments and the target imgproxy.
 ARG BASE=debian:12-slim
-ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
+ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
 # The stage that provides the files: "source" compiles them, and "deb" unpacks the newest package in artifacts/package.
 # Buildah 1.28 ignores this default when it selects the stages, so pass the argument there.
 ARG BUILD_FROM=source

@@ -41,7 +41,8 @@ internal sealed class LatestCommits(CommitLog log, TimeProvider time)
 
     // Completes after RefreshWait at the latest, so a hanging store delays only the requests of that period.
     private async Task RefreshAsync(string tenant, Entry entry) =>
-        await Task.WhenAny(TryReadAsync(tenant, entry), Task.Delay(RefreshWait, time));
+        await TryReadAsync(tenant, entry).WaitAsync(RefreshWait, time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async Task TryReadAsync(string tenant, Entry entry)
     {

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Millrace.Client;
 using static Millrace.Commands.Tests.StoredOriginals.FocalPointServer;

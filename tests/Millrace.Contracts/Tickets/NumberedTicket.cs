@@ -6,7 +6,7 @@ namespace Millrace.Contracts.Tickets;
 /// <summary>Creates tickets that are identified by a number.</summary>
 public static class NumberedTicket
 {
-    private static readonly JsonElement Newer = JsonDocument.Parse("""{"of":"tomorrow"}""").RootElement;
+    private static readonly JsonElement Newer = JsonElement.Parse("""{"of":"tomorrow"}""");
 
     /// <summary>Creates a ticket that has the number in both its ID and its source size.</summary>
     public static Ticket Create(int number, Lane lane = Lane.Interactive, string tenant = "tenant-a") => new()

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Millrace.Core.Jobs;
 using Millrace.Core.Tickets;

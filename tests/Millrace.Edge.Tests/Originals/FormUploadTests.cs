@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using static Millrace.Edge.Tests.Originals.OriginalsServer;
 
 namespace Millrace.Edge.Tests.Originals;

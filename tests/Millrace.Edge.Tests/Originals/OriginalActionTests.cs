@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Millrace.Core.Identity;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Originals.OriginalsServer;

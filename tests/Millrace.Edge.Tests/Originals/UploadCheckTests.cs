@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Tickets;
 using Millrace.Edge.Admission;

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;

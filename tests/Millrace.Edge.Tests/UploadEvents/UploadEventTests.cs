@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;

@@ -34,7 +34,7 @@ public sealed partial class PackedClientTests
         END
         echo '<Project Sdk="Microsoft.NET.Sdk.Web">
           <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
+            <TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup><PackageReference Include="Millrace.Client.AspNetCore" Version="*" /></ItemGroup>
         </Project>' > app.csproj

@@ -12,7 +12,7 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
         echo 'await Millrace.Servers.Tests.Clients.Scenarios.RunAsync();' > Program.cs
         echo '<Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
-            <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework>
+            <OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework>
             <Nullable>enable</Nullable><ImplicitUsings>enable</ImplicitUsings>
           </PropertyGroup>
           <ItemGroup><PackageReference Include="Millrace.Client" Version="*" /></ItemGroup>

@@ -11,7 +11,7 @@ using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Clients;
 
-/// <summary>A site like that of the .NET 10 templates, which serves its files with <c>MapStaticAssets</c>.</summary>
+/// <summary>A site like that of the .NET 11 templates, which serves its files with <c>MapStaticAssets</c>.</summary>
 internal sealed class TemplateSite : IAsyncDisposable
 {
     // The first two values are those that the SDK writes for an image without and with a fingerprint.

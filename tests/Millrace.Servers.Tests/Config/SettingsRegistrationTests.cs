@@ -19,12 +19,13 @@ public sealed class SettingsRegistrationTests
     }
 
     [Fact]
-    public void AddSettings_WhenAnAttributeAndARuleBothFail_ReportsBothAtStartup()
+    public async Task AddSettings_WhenAnAttributeAndARuleBothFail_ReportsBothAtStartup()
     {
         using var provider = CreateServices(("Sample:Count", "0")).AddSettings<SampleOptions>().BuildServiceProvider();
 
-        var thrown = Assert.Throws<OptionsValidationException>(
-            provider.GetRequiredService<IStartupValidator>().Validate);
+        var thrown = await Assert.ThrowsAsync<OptionsValidationException>(
+            () => provider.GetRequiredService<IAsyncStartupValidator>()
+                .ValidateAsync(TestContext.Current.CancellationToken));
 
         Assert.Collection(
             thrown.Failures,

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Microsoft.Playwright;
 using Millrace.Imaging.Formats;
 using Millrace.Testing;

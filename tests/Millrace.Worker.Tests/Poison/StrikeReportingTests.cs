@@ -23,7 +23,8 @@ public sealed class StrikeReportingTests
         worker.OtherEdge.OnReport = async () =>
         {
             // A worker that does not wait for its report responds within this time.
-            await Task.WhenAny(response, Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System));
+            Task waiting = response.WaitAsync(TimeSpan.FromMilliseconds(200), TimeProvider.System);
+            await Task.WhenAny(waiting);
             wasLate |= response.IsCompleted;
         };
 

@@ -169,7 +169,8 @@ internal static class Settings
     {
         try
         {
-            provider.GetService<IStartupValidator>()?.Validate();
+            // All validators of the settings are synchronous.
+            provider.GetService<IAsyncStartupValidator>()?.ValidateAsync().GetAwaiter().GetResult();
             return [];
         }
         catch (OptionsValidationException exception)

@@ -50,7 +50,7 @@ public static class ProblemDescription
     private static OpenApiResponse Describe(ProblemKind[] kinds, OpenApiDocument document) => new()
     {
         Description = string.Join('\n', kinds.Select(kind => $"- `{kind.Code}`: {kind.Title}. {kind.Advice}")),
-        Content = new Dictionary<string, OpenApiMediaType>
+        Content = new Dictionary<string, IOpenApiMediaType>
         {
             ["application/problem+json"] = new OpenApiMediaType
             {

@@ -62,12 +62,12 @@ public static class Schemas
     public static OpenApiResponse Json(string description, IOpenApiSchema schema) =>
         new() { Description = description, Content = JsonContent(schema) };
 
-    public static Dictionary<string, OpenApiMediaType> JsonContent(IOpenApiSchema schema) =>
+    public static Dictionary<string, IOpenApiMediaType> JsonContent(IOpenApiSchema schema) =>
         new() { ["application/json"] = new OpenApiMediaType { Schema = schema } };
 
     /// <summary>Describes a file that can have any of the given media types.</summary>
-    public static Dictionary<string, OpenApiMediaType> FileContent(params IEnumerable<string> mediaTypes) =>
-        mediaTypes.ToDictionary(type => type, _ => new OpenApiMediaType { Schema = Binary() });
+    public static Dictionary<string, IOpenApiMediaType> FileContent(params IEnumerable<string> mediaTypes) =>
+        mediaTypes.ToDictionary(type => type, IOpenApiMediaType (_) => new OpenApiMediaType { Schema = Binary() });
 
     public static OpenApiRequestBody JsonRequest(IOpenApiSchema schema) =>
         new() { Required = true, Content = JsonContent(schema) };

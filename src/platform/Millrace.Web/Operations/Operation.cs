@@ -39,7 +39,7 @@ public sealed record Response(int Status, string Description, Type? Type = null)
     public static Response NoContent { get; } = new(204, "Success.");
 
     /// <summary>Describes the media types that are not derived from <see cref="Type"/>.</summary>
-    public Func<OpenApiDocument, Dictionary<string, OpenApiMediaType>>? Content { get; init; }
+    public Func<OpenApiDocument, Dictionary<string, IOpenApiMediaType>>? Content { get; init; }
 
     public IReadOnlyList<(string Name, string Description)> Headers { get; init; } = [];
 
@@ -48,10 +48,11 @@ public sealed record Response(int Status, string Description, Type? Type = null)
     public static Response Success(JsonTypeInfo type, int status = 200, params IEnumerable<string> otherMediaTypes) =>
         new(status, "Success.") { Content = document => DescribeContent(document.AddSchema(type), otherMediaTypes) };
 
-    private static Dictionary<string, OpenApiMediaType> DescribeContent(IOpenApiSchema json, IEnumerable<string> others)
+    private static Dictionary<string, IOpenApiMediaType> DescribeContent(
+        IOpenApiSchema json, IEnumerable<string> others)
     {
         var content = Schemas.JsonContent(json);
-        foreach (var mediaType in others) content[mediaType] = new() { Schema = Schemas.Text() };
+        foreach (var mediaType in others) content[mediaType] = new OpenApiMediaType { Schema = Schemas.Text() };
         return content;
     }
 }

@@ -192,7 +192,7 @@ internal static class OriginalOperations
     private static Response Found(int status, string description) =>
         new(status, description) { Headers = [("ETag", "The file's entity tag.")] };
 
-    private static Dictionary<string, OpenApiMediaType> DescribeFile(OpenApiDocument _) =>
+    private static Dictionary<string, IOpenApiMediaType> DescribeFile(OpenApiDocument _) =>
         FileContent("application/octet-stream", "image/*");
 
     private static OpenApiParameter DescribePath() => InPath(

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.AspNetCore.Components;
 using Millrace.WebConsole.Account;
 using Millrace.WebConsole.Api;

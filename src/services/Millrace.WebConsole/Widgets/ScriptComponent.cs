@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 
@@ -5,6 +6,7 @@ namespace Millrace.WebConsole.Widgets;
 
 /// <summary>The base of components that call one of the scripts in <c>Assets</c>.</summary>
 /// <param name="module">The name of the script, without its extension.</param>
+[SuppressMessage("Usage", "BL0016", Justification = "Callers handle a failed call, and a notification may be lost.")]
 public abstract class ScriptComponent(string module) : ConsoleComponent
 {
     private IJSObjectReference? _module;

@@ -355,7 +355,7 @@ internal sealed class KernelProcess : IAsyncDisposable
         _child.Frames.Dispose();
         _memory.Dispose();
         _status.Dispose();
-        await Task.WhenAny(_drained, Task.Delay(ReapTimeout, _time));
+        await _drained.WaitAsync(ReapTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _child.Errors.Dispose();
         var stderr = _stderr.ToString();
         var wasShort = _group.Kills > _killsBefore;

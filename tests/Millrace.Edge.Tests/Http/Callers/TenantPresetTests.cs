@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Millrace.Testing;
 
 namespace Millrace.Edge.Tests.Http.Callers;

@@ -87,6 +87,6 @@ internal sealed class ImageUrlDescription(ImageUrlRules rules) : IOpenApiDocumen
             [ConvertEndpoint.DamagedHeader] = ResponseHeader("Set to true if the source image was damaged."),
         },
         Content = ImageFormats.OutputFormats.ToDictionary(
-            format => format.MediaType(), _ => new OpenApiMediaType { Schema = Binary() }),
+            format => format.MediaType(), IOpenApiMediaType (_) => new OpenApiMediaType { Schema = Binary() }),
     };
 }

@@ -140,7 +140,7 @@ internal static class ConvertOperations
         Required = true,
         Description = $"The source image. Supported formats: {ImageFormats.Titles}. The format is detected from the "
             + "file content, not from the declared content type.",
-        Content = new Dictionary<string, OpenApiMediaType>
+        Content = new Dictionary<string, IOpenApiMediaType>
         {
             ["application/octet-stream"] = new OpenApiMediaType { Schema = Schemas.Binary() },
             ["image/*"] = new OpenApiMediaType { Schema = Schemas.Binary() },

@@ -34,7 +34,10 @@ public static class UsageComposition
         if (services.GetService<UsageEndpoint>() is not { } usage) return;
         var response = new Response(200, "The usage recorded so far.", typeof(UsagePage))
         {
-            Content = _ => new() { ["text/csv"] = new() { Schema = Text("One row per period, lane and class.") } },
+            Content = _ => new()
+            {
+                ["text/csv"] = new OpenApiMediaType { Schema = Text("One row per period, lane and class.") },
+            },
         };
         routes.Map("GET", UsageEndpoint.Path, new("readUsage", "Get the tenant's usage", response)
         {
