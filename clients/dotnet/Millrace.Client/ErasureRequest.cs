@@ -22,7 +22,7 @@ internal static class ErasureRequest
             total = new(
                 total.Originals + step.Originals, total.TrashEntries + step.TrashEntries, total.Jobs + step.Jobs,
                 total.Events + step.Events, total.Uploads + step.Uploads);
-            if (step.Complete) return total;
+            if (step.Complete) return total with { VersionsRemain = step.VersionsRemain };
             cursor = step.Next;
             if (step.WaitingFor is null) continue;
             onWait?.Invoke(step.WaitingFor);
@@ -35,4 +35,4 @@ internal sealed record EraseDto(string? Path, string? Prefix, bool? DryRun, stri
 
 internal sealed record ErasureDto(
     int Originals, int TrashEntries, int Jobs, int Events, int Uploads, bool Complete, string? Next = null,
-    string? WaitingFor = null);
+    string? WaitingFor = null, bool VersionsRemain = false);

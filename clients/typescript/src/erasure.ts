@@ -5,7 +5,7 @@ import type { RequestOptions } from "./transport.js";
 const pollIntervalMs = 2000;
 const counts = ["originals", "trashEntries", "jobs", "events", "uploads"] as const;
 
-/** The numbers of things that an erasure has removed. They are too low if a response was lost. */
+/** The numbers of things that an erasure has removed. A server's crash can make them too low. */
 export interface Erasure {
   /** The stored originals. */
   originals: number;
@@ -17,13 +17,15 @@ export interface Erasure {
   events: number;
   /** The unfinished uploads. */
   uploads: number;
+  /** Whether the server's bucket is versioned, and keeps old versions of the erased files. */
+  versionsRemain?: boolean;
 }
 
 /** The options for erasing originals. */
 export interface EraseOptions extends RequestOptions {
   /** Whether to count what would be erased, and change nothing. */
   dryRun?: boolean;
-  /** Called with a description whenever the erasure has to wait for something else. */
+  /** Called while the server is working, with a text that completes "Waiting for ...". */
   onWait?: (waitingFor: string) => void;
 }
 
@@ -42,7 +44,7 @@ export async function runErasure(
   for (let cursor: string | undefined; ; ) {
     const step = await readJson<ErasureStep>(await send(cursor), "complete");
     for (const name of counts) total[name] += step[name];
-    if (step.complete) return total;
+    if (step.complete) return { ...total, versionsRemain: step.versionsRemain ?? false };
     cursor = step.next;
     if (step.waitingFor === undefined) continue;
     onWait?.(step.waitingFor);

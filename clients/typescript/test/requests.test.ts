@@ -230,3 +230,16 @@ test("prepare repeats its request until the sizes are done", async (context) => 
 
   assert.deepEqual(await client.originals.prepare("a", ["w:8"]), { conversions: 1, prepared });
 });
+
+test("an erasure polls with its cursor, and reports the final response", async (context) => {
+  const nothing = { originals: 0, trashEntries: 0, jobs: 0, events: 0, uploads: 0 };
+  const erased = { ...nothing, originals: 2, versionsRemain: true };
+  const accepted = ok({ ...nothing, complete: false, next: "task", waitingFor: "a backup" });
+  const { client, requests } = script(context, [accepted, ok({ ...erased, complete: true })]);
+  const waits: string[] = [];
+
+  const result = await client.originals.erasePrefix("a/", { onWait: (text) => waits.push(text) });
+
+  assert.deepEqual([result, waits], [erased, ["a backup"]]);
+  assert.deepEqual(await requests[1]?.json(), { prefix: "a/", cursor: "task" });
+});
