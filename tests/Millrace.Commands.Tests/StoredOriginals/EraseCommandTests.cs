@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Http;
 using Millrace.Client;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -32,6 +34,49 @@ public sealed class EraseCommandTests
         Assert.Empty(FindOnDisk(server, images));
         await shop.AssertStoredAsync("sellers/42/a.jpg");
         Assert.Equal(Shop.Image("sellers/42/a.jpg"), await shop.ReadAsync("sellers/42/a.jpg"));
+    }
+
+    [Theory]
+    [InlineData("--yes")]
+    [InlineData("--dry-run")]
+    public async Task Erase_InAVersionedBucket_SaysThatVersionsRemain(string option)
+    {
+        await using var server = await StubServer.StartAsync(
+            context => RespondAsync(context, 200, """ "originals": 7, "complete": true, "versionsRemain": true """));
+        using var shop = new Shop(server.Endpoint, "open");
+
+        var output = await shop.RunAsync(0, "erase", "--prefix", "a/", option);
+
+        Assert.Contains("7 originals", output, StringComparison.Ordinal);
+        Assert.Contains("keeps old versions", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, "may not have begun")]
+    [InlineData(2, "continues on the server")]
+    public async Task Erase_WhenInterrupted_SaysWhetherTheServerContinues(int responses, string message)
+    {
+        var calls = 0;
+        await using var server = await StubServer.StartAsync(context => ++calls > responses
+            ? Task.Delay(Timeout.Infinite, context.RequestAborted)
+            : RespondAsync(
+                context, 202, $""" "originals": 0, "complete": false, "next": "1", "waitingFor": "step {calls}" """));
+        using var shop = new Shop(server.Endpoint, "open");
+        await using var command = shop.Start("erase", "--prefix", "a/", "--yes");
+        await Wait.UntilAsync(() => server.Calls > responses, "the command waits for a response");
+
+        command.Signal(Signals.Terminate);
+
+        Assert.Equal(1, await command.WaitForExitAsync());
+        Assert.Contains(message, command.Errors, StringComparison.Ordinal);
+        Assert.Equal(Math.Min(responses, 1), command.Errors.AsSpan().Count("Waiting for step"));
+    }
+
+    private static Task RespondAsync(HttpContext context, int status, string fields)
+    {
+        (context.Response.StatusCode, context.Response.ContentType) = (status, "application/json");
+        return context.Response.WriteAsync(
+            $$"""{"trashEntries": 0, "jobs": 0, "events": 0, "uploads": 0, {{fields}}}""");
     }
 
     // Small objects are rows of the database, and large ones are files.

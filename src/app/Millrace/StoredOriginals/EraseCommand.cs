@@ -10,6 +10,9 @@ namespace Millrace.StoredOriginals;
 /// <summary>The <c>millrace originals erase</c> command. It needs no scope other than that for deleting.</summary>
 internal static class EraseCommand
 {
+    private const string VersionsRemain = "The server's bucket is versioned, and keeps old versions of erased files. "
+        + "They stay readable until a lifecycle rule or an operator deletes them.";
+
     private static readonly Argument<string?> StoredPath =
         new("path") { Description = PathDescription, Arity = ArgumentArity.ZeroOrOne };
 
@@ -17,8 +20,6 @@ internal static class EraseCommand
     {
         Description = "Erase everything in this folder. It must end in a slash, as in sellers/42/.",
     };
-
-    private static readonly Erasure Nothing = new(0, 0, 0, 0, 0);
 
     public static Command Create() => Complete(
         new("erase", "Permanently removes originals, with their trash, cached results, jobs and upload URLs.")
@@ -37,45 +38,61 @@ internal static class EraseCommand
     {
         if (call.IsDryRun)
         {
-            Console.Out.WriteLine($"Would erase {await CountAsync(call, selected)}.");
+            var counts = await CountAsync(call, selected);
+            Console.Out.WriteLine($"Would erase {Describe(counts)}.");
+            if (counts.VersionsRemain) Console.Out.WriteLine(VersionsRemain);
             return ExitCode.Done;
         }
         if (!call.Parsed.GetValue(DeletionGuard.Yes)) await ConfirmAsync(call, selected);
-        HashSet<string> reported = [];
-        var erased = await EraseAsync(call, selected, new() { OnWait = ReportWait });
-        if (erased == Nothing) await ExplainNothingAsync(call, selected);
-        else Console.Out.WriteLine($"Erased {Describe(erased)}. The erasure of '{selected}' is complete.");
-        return ExitCode.Done;
-
-        void ReportWait(string waitingFor)
+        var progress = new ErasureProgress(Console.Error, TimeProvider.System);
+        Erasure erased;
+        try
         {
-            if (reported.Add(waitingFor)) Console.Error.WriteLine($"Waiting for {waitingFor}.");
+            erased = await EraseAsync(call, selected, new() { OnWait = progress.Show });
         }
+        catch (OperationCanceledException) when (call.Cancel.IsCancellationRequested)
+        {
+            return ServerConnection.Reject(progress.IsAccepted
+                ? "Interrupted. The erasure continues on the server. To confirm its end, run the same command again."
+                : "Interrupted before the server responded. The erasure may not have begun. Run the command again.");
+        }
+        await PrintResultAsync(call, selected, erased);
+        return ExitCode.Done;
+    }
+
+    private static async Task PrintResultAsync(OriginalsConnection call, string selected, Erasure erased)
+    {
+        var state = erased.VersionsRemain ? "complete, except for old versions" : "complete";
+        if (IsNothing(erased)) await ExplainNothingAsync(call, selected);
+        else Console.Out.WriteLine($"Erased {Describe(erased)}. The erasure of '{selected}' is {state}.");
+        if (erased.VersionsRemain) Console.Out.WriteLine(VersionsRemain);
     }
 
     private static async Task ExplainNothingAsync(OriginalsConnection call, string selected)
     {
         var folder = selected + "/";
-        if (!selected.EndsWith('/') && await EraseAsync(call, folder, new() { DryRun = true }) != Nothing)
+        if (!selected.EndsWith('/') && !IsNothing(await CountAsync(call, folder)))
             throw new UsageException($"Nothing was erased, because '{selected}' is a folder. Use --prefix {folder}.");
         Console.Out.WriteLine($"Nothing matches '{selected}'. Unless you have erased it before, check its spelling.");
     }
 
     private static async Task ConfirmAsync(OriginalsConnection call, string selected)
     {
-        var consequence = $"Erasing '{selected}' permanently removes {await CountAsync(call, selected)}.";
+        var consequence = $"Erasing '{selected}' permanently removes {Describe(await CountAsync(call, selected))}.";
         if (!DeletionGuard.CanAsk(call))
             throw new RequestRejectedException($"{consequence} To do that, add --yes. Nothing was changed.");
         await DeletionGuard.ConfirmAsync(call, consequence);
     }
 
-    private static async Task<string> CountAsync(OriginalsConnection call, string selected) =>
-        Describe(await EraseAsync(call, selected, new() { DryRun = true }));
+    private static Task<Erasure> CountAsync(OriginalsConnection call, string selected) => EraseAsync(
+        call, selected, new() { DryRun = true, OnWait = new ErasureProgress(Console.Error, TimeProvider.System).Show });
 
     private static Task<Erasure> EraseAsync(OriginalsConnection call, string selected, EraseOptions options) =>
         selected.EndsWith('/')
             ? call.Originals.ErasePrefixAsync(selected, options, call.Cancel)
             : call.Originals.EraseAsync(selected, options, call.Cancel);
+
+    private static bool IsNothing(Erasure counts) => counts is (0, 0, 0, 0, 0);
 
     private static string Describe(Erasure counts) =>
         $"{Report.Count(counts.Originals, "original")}, {Report.Count(counts.TrashEntries, "file")} in the trash, "
