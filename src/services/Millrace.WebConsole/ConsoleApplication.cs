@@ -56,7 +56,7 @@ internal sealed class ConsoleApplication : IAsyncDisposable
         builder.Services.AddSessions(environment, options);
         builder.Services.AddSingleton<ApiTransport>().AddSingleton<ApiGateway>().AddSingleton<ApiForwarder>()
             .AddSingleton<AssetCatalog>().AddSingleton<Thumbnails>().AddScoped<ConsoleSession>()
-            .AddScoped<UndoState>().AddScoped<LibraryHistory>().AddScoped<TenantNames>();
+            .AddScoped<UndoState>().AddScoped<ErasureTracker>().AddScoped<LibraryHistory>().AddScoped<TenantNames>();
         var application = new ConsoleApplication(builder.Build(), stopping);
         application.Map(options);
         await application._app.StartAsync(stopping);

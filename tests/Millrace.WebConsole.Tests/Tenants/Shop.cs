@@ -11,8 +11,11 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
 
     private readonly HttpClient _http = new();
 
-    public OriginalsClient Originals =>
-        new MillraceClient(new() { BaseUrl = server.Url, ApiKey = key }, _http).Originals;
+    public OriginalsClient Originals => Client.Originals;
+
+    public JobsClient Jobs => Client.Jobs;
+
+    private MillraceClient Client => new(new() { BaseUrl = server.Url, ApiKey = key }, _http);
 
     public static async Task<Shop> CreateAsync(ConsoleFixture console, string name, params string[] paths)
     {

@@ -5,12 +5,14 @@ using MudBlazor;
 
 namespace Millrace.WebConsole.Originals;
 
-/// <summary>The base class of the pages that delete or restore originals.</summary>
+/// <summary>The base class of the pages that delete, erase or restore originals.</summary>
 public abstract class LibraryComponent : ConsoleComponent
 {
     [Inject] private protected UndoState Undo { get; set; } = null!;
 
     [Inject] private protected LibraryHistory History { get; set; } = null!;
+
+    [Inject] private protected ErasureTracker Tracker { get; set; } = null!;
 
     private protected Library Library => new(Session.Edge, Time, Closing);
 
@@ -23,12 +25,25 @@ public abstract class LibraryComponent : ConsoleComponent
         var keep = trash?.KeepSeconds ?? 0;
         var text = $"This deletes {subject}. The URLs will stop working. " + (keep > 0
             ? $"The trash keeps deleted originals for {Trash.DescribePeriod(keep)}."
-            : "The trash is off, so this cannot be undone.");
+            : $"The trash is off, so this cannot be undone. {ErasureText.JobsRemain}");
         if (!await ConfirmAsync(title, text, "Delete")) return false;
         Undo.Last = null;
         if (keep > 0) await RunAsync(() => DeleteWithUndoAsync(subject, paths));
         else await RunAsync(() => DeleteForeverAsync(subject, paths));
         return true;
+    }
+
+    /// <summary>Shows what erasing an original or a folder would remove, and erases it if the user confirms.</summary>
+    /// <param name="onConfirmed">Called before the erasure starts.</param>
+    protected async Task ConfirmAndEraseAsync(string path, Action? onConfirmed = null)
+    {
+        var dialog = await Dialogs.ShowAsync<EraseDialog>(
+            "Erase permanently?", new DialogParameters<EraseDialog> { { d => d.Path, path } });
+        if (await GetAnswerAsync(dialog) is not true) return;
+        Undo.Last = null;
+        onConfirmed?.Invoke();
+        StateHasChanged();
+        await Tracker.EraseAsync(path);
     }
 
     /// <summary>Tells the user how many originals were restored, and which were not.</summary>
@@ -77,7 +92,8 @@ public abstract class LibraryComponent : ConsoleComponent
 
     private async Task DeleteForeverAsync(string subject, IReadOnlyList<string> paths)
     {
-        if (await DeleteAsync(subject, paths) is { } summary) Snackbar.Add(summary, Severity.Success);
+        if (await DeleteAsync(subject, paths) is { } summary)
+            Snackbar.Add($"{summary} {ErasureText.JobsRemain}", Severity.Success);
     }
 
     // Shows what was not deleted. Returns a sentence about the rest, or null if nothing was deleted.

@@ -24,6 +24,8 @@ internal sealed class LibraryRequests(ApiConnection edge, TimeProvider time, Can
         items, new ParallelOptions { MaxDegreeOfParallelism = Concurrency, CancellationToken = cancellationToken },
         async (item, _) => await action(item));
 
+    public Task DelayAsync(TimeSpan delay) => Task.Delay(delay, time, cancellationToken);
+
     private async Task<T> PaceAsync<T>(Func<Task<T>> send)
     {
         for (var attempt = 1; ; attempt++)
@@ -34,7 +36,7 @@ internal sealed class LibraryRequests(ApiConnection edge, TimeProvider time, Can
             }
             catch (ApiException error) when (error.Status == 429 && attempt < AttemptsMax)
             {
-                await Task.Delay(RetryDelay, time, cancellationToken);
+                await DelayAsync(RetryDelay);
             }
         }
     }

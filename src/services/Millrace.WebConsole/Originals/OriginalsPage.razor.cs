@@ -6,7 +6,7 @@ using static Millrace.WebConsole.Originals.OriginalPaths;
 
 namespace Millrace.WebConsole.Originals;
 
-/// <summary>The library: browses, uploads, moves and deletes a tenant's originals.</summary>
+/// <summary>The library: browses, uploads, moves, deletes and erases a tenant's originals.</summary>
 public sealed partial class OriginalsPage
 {
     /// <summary>The warning before an original gets another path.</summary>

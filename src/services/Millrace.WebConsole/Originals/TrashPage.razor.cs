@@ -7,12 +7,13 @@ using MudBlazor;
 
 namespace Millrace.WebConsole.Originals;
 
-/// <summary>Lists, restores and permanently deletes the originals in a tenant's trash, and sets its period.</summary>
+/// <summary>Lists, restores, deletes and erases the originals in a tenant's trash, and sets its period.</summary>
 public sealed partial class TrashPage
 {
     private const int PageSize = 25;
     private const long Day = 86_400;
     private const string ReplaceWarning = "Replacing moves the current image to the trash.";
+    private const string DeleteWarning = $"This cannot be undone. {ErasureText.JobsRemain}";
 
     private static readonly long[] Periods = [0, 3_600, Day, 7 * Day, 14 * Day, 30 * Day];
 
@@ -87,22 +88,34 @@ public sealed partial class TrashPage
 
     private async Task DeleteAsync(TrashEntryDto entry)
     {
-        var text = $"This deletes {entry.Original.Path} from the trash. This cannot be undone.";
+        var text = $"This deletes {entry.Original.Path} from the trash. {DeleteWarning}";
         if (await ConfirmAsync("Delete permanently?", text, "Delete"))
-            await ChangeAsync(() => Library.Trash.DeleteAsync(entry), "The file was deleted permanently.");
+            await ChangeAsync(() => Library.Trash.DeleteAsync(entry), DescribeDeletion(1));
     }
+
+    // The jobs and events of a file outlast its entry in the trash, so no list has to contain the path.
+    private async Task ErasePathAsync()
+    {
+        const string Text = "Enter the path of a file, or that of a folder with a final slash. It can be in the "
+            + "library, in the trash or deleted permanently. The next step shows what would be erased.";
+        if (await PromptAsync("Review erasure", Text, "Path", OriginalPaths.ToFolder(_folder)) is { Length: > 0 } path)
+            await ConfirmAndEraseAsync(path);
+    }
+
+    private static string DescribeDeletion(long count) =>
+        $"Deleted {Format.Count(count, "file")} from the trash. {ErasureText.JobsRemain}";
 
     // Files that arrive while the dialog is open are kept.
     private async Task EmptyAsync()
     {
-        var (filter, text) = (Filter, $"This deletes {Selection}. This cannot be undone.");
+        var (filter, text) = (Filter, $"This deletes {Selection}. {DeleteWarning}");
         TrashPageDto? page = null;
         await RunAsync(async () => page = await Library.Trash.ListAsync(filter, 1));
         if (page?.Entries is not [var newest] || !await ConfirmAsync("Delete permanently?", text, "Delete")) return;
         await ChangeAsync(async () =>
         {
             var deleted = await Library.Trash.EmptyAsync(filter with { Until = newest.DeletedAt });
-            if (deleted > 0) Snackbar.Add($"Deleted {Format.Count(deleted, "file")} permanently.", Severity.Success);
+            if (deleted > 0) Snackbar.Add(DescribeDeletion(deleted), Severity.Success);
             else Snackbar.Add("Nothing was deleted, because the files have left the trash.", Severity.Error);
         });
     }
@@ -113,6 +126,7 @@ public sealed partial class TrashPage
         var text = seconds == 0
             ? "This deletes every file in the trash, and later deletions cannot be undone."
             : $"Files that have been in the trash for more than {Trash.DescribePeriod(seconds)} are deleted now.";
+        text += " " + ErasureText.JobsRemain;
         if (seconds >= current || await ConfirmAsync("Shorten the period?", text, "Shorten"))
             await ChangeAsync(() => Library.Trash.SetKeepAsync(seconds), "The period was changed.");
         _keepSeconds = null;

@@ -60,6 +60,9 @@ public sealed partial class OriginalPage
             Navigation.NavigateTo(Back.Address);
     }
 
+    private Task EraseAsync(OriginalDto original) =>
+        ConfirmAndEraseAsync(original.Path, () => Navigation.NavigateTo(Back.Address));
+
     private async Task ChangeAsync(Func<Task> change, string success, string next)
     {
         if (await RunAsync(change, success)) Navigation.NavigateTo(OriginalPaths.GetPage(next));
