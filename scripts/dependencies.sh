@@ -87,8 +87,8 @@ want_linters() {
   want_python; want_node; want_site; want shellcheck shellcheck; want flake8 flake8; want mypy mypy; want promtool prometheus
 }
 
-# The locked versions of Playwright, ESLint and the emulators need at least this version of Node.js.
-node_min=20.19
+# The TypeScript client and the tests require this version of Node.js.
+node_min=26
 
 # Exits if Node.js, or the version that apt would install, is too old. Debian 12 and Ubuntu 24.04 have version 18.
 check_node() {

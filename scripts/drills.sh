@@ -84,7 +84,9 @@ upgrade_drill() {
   if [ ! -x "$source/program/kernel/Millrace.Kernel" ]; then
     git cat-file -e "$2^{commit}" || die "release $1 is not in this clone; run git fetch --unshallow"
     say "building release $1"
-    mkdir -p "$source" && git archive "$2" | tar -x -C "$source" && "$source/dev" publish program
+    mkdir -p "$source" && git archive "$2" | tar -x -C "$source"
+    # The release may target an earlier .NET than the installed one.
+    cp global.json "$source" && RollForward=Major "$source/dev" publish program
   fi
   drills/machines/run --from "$source" "$source/docs/operate/regions.md" docs/operate/upgrade.md
 }
