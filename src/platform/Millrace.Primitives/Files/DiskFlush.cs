@@ -15,8 +15,7 @@ public static partial class DiskFlush
     public static void FlushFile(SafeFileHandle file)
     {
         if (!OperatingSystem.IsLinux()) RandomAccess.FlushToDisk(file);
-        else if (Sync(file) != 0 && Marshal.GetLastPInvokeError() is not (InvalidArgument or NotSupported))
-            throw CreateException("The file");
+        else if (!TrySync(file)) throw CreateException("The file");
     }
 
     /// <summary>Flushes a directory's entries. Otherwise, a power failure can undo a creation or a rename.</summary>
@@ -25,11 +24,14 @@ public static partial class DiskFlush
     {
         if (OperatingSystem.IsWindows()) return;
         using var directory = Open(path, 0);
-        if (directory.IsInvalid || Sync(directory) != 0) throw CreateException($"The directory '{path}'");
+        if (directory.IsInvalid || !TrySync(directory)) throw CreateException($"The directory '{path}'");
     }
 
     /// <summary>Calls <c>fsync</c>. Returns 0, or -1 with the cause in the last P/Invoke error.</summary>
     public static int Sync(SafeFileHandle file) => Fsync(file);
+
+    private static bool TrySync(SafeFileHandle file) =>
+        Sync(file) == 0 || Marshal.GetLastPInvokeError() is InvalidArgument or NotSupported;
 
     private static IOException CreateException(string subject)
     {

@@ -20,7 +20,8 @@ public static class PrivateDirectory
     public static bool Create(string path)
     {
         if (OperatingSystem.IsWindows()) throw new PlatformNotSupportedException();
-        var mode = File.GetUnixFileMode(Directory.CreateDirectory(path, Owner).FullName);
+        ChangedDirectories.CreateAndFlush(path, Owner);
+        var mode = File.GetUnixFileMode(path);
         if ((mode & Other) == UnixFileMode.None) return true;
         if (mode.HasFlag(UnixFileMode.StickyBit)) return false;
         try
