@@ -137,7 +137,7 @@ engines() {
   want_python; want_sandbox; want_native; want_valgrind; want_encoders; want_engines; want_postgres; want_swift; want_browser
   want_proxies; want_thumbor; want_clock; want_renderers; want_imagemagick; want curl curl; want openssl openssl; want pgrep procps
   want exiftool libimage-exiftool-perl; want exiv2 exiv2; want ffmpeg ffmpeg; want jq jq; want_linters
-  want_backup_tools; want_fat; want ip iproute2
+  want_backup_tools; want_fat; want ip iproute2; want strace strace
   install_missing; install_hevc; fetch_swift; install_minio
 }
 

@@ -10,6 +10,7 @@ using Millrace.Billing.Sealing;
 using Millrace.Billing.Status;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
+using Millrace.Primitives.Files;
 using static Millrace.Billing.Status.StatusText;
 
 namespace Millrace.Billing;
@@ -110,17 +111,14 @@ public sealed class BillingService(
     public async Task<BillingReport> BillAsync(
         Period period, string? tenant, string? folder, CancellationToken cancellationToken)
     {
-        if (folder is not null) Directory.CreateDirectory(folder);
+        using var copies = new FileBatch();
+        if (folder is not null) copies.Directories.Create(folder);
         var written = 0;
         var outcome = await CreateBiller().RunAsync(period, WriteAsync, cancellationToken);
         if (outcome.Close is not { } close) return new([], outcome.Refusals) { IsRejected = true };
         var report = PeriodReport.Create(outcome.Freeze!, close);
-        if (folder is not null)
-        {
-            await File.WriteAllTextAsync(
-                Path.Combine(folder, $"report-{period}.txt"), report.Format(), new UTF8Encoding(false),
-                cancellationToken);
-        }
+        await CopyAsync($"report-{period}.txt", Encoding.UTF8.GetBytes(report.Format()));
+        await copies.FlushAsync();
         var unfound = tenant is not null && written == 0
             ? [$"Tenant {tenant} has no invoice for {period}."]
             : Array.Empty<string>();
@@ -130,13 +128,12 @@ public sealed class BillingService(
         {
             if (tenant is not null && made.Invoice.Tenant != tenant) return;
             written++;
-            if (folder is null) return;
-            foreach (var (name, bytes) in made.GetFiles())
-            {
-                await File.WriteAllBytesAsync(
-                    Path.Combine(folder, $"{made.Invoice.Number}.{name}"), bytes, cancellationToken);
-            }
+            foreach (var (name, bytes) in made.GetFiles()) await CopyAsync($"{made.Invoice.Number}.{name}", bytes);
         }
+
+        Task CopyAsync(string name, byte[] bytes) => folder is null
+            ? Task.CompletedTask
+            : copies.WriteAsync(Path.Combine(folder, name), bytes, onFinished: null, cancellationToken);
     }
 
     /// <summary>Reconciles a month's sealed usage with the usage ledgers of all regions.</summary>

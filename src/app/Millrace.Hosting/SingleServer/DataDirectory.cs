@@ -199,7 +199,7 @@ internal sealed class DataDirectory : IDisposable
         var lockPath = Path.Combine(folder.FullName, LockName);
         try
         {
-            folder.Create();
+            ChangedDirectories.CreateAndFlush(folder.FullName);
             return new DataDirectory(
                 folder.FullName, new FileStream(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         }

@@ -20,7 +20,7 @@ internal sealed class RestoreTarget : IDisposable
     public static RestoreTarget Open(string data)
     {
         var marker = Path.Combine(data, UnfinishedRestore.MarkerName);
-        Directory.CreateDirectory(data);
+        ChangedDirectories.CreateAndFlush(data);
         var own = File.Exists(marker) ? File.ReadLines(marker).ToHashSet() : [];
         if (ListFiles(data).FirstOrDefault(name => !own.Contains(name)) is { } other)
         {

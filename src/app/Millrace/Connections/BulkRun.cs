@@ -13,6 +13,9 @@ internal sealed class BulkRun(Report report, int concurrency, string server, Tim
     /// <summary>The message after Ctrl+C.</summary>
     public string Interruption { get; init; } = "Interrupted.";
 
+    /// <summary>Makes the results durable before the report is printed, also if the run has stopped early.</summary>
+    public Func<Task>? Flush { get; init; }
+
     /// <summary>Processes the items, and prints the report.</summary>
     /// <param name="getPath">Returns the name of an item in the report.</param>
     /// <returns>An <see cref="ExitCode"/>.</returns>
@@ -20,21 +23,9 @@ internal sealed class BulkRun(Report report, int concurrency, string server, Tim
         IAsyncEnumerable<T> items, Func<T, string> getPath, Func<T, CancellationToken, Task> process,
         CancellationToken cancellationToken)
     {
-        var options =
-            new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken };
         try
         {
-            await report.ShowAsync(() => Parallel.ForEachAsync(items, options, async (item, cancel) =>
-            {
-                try
-                {
-                    await process(item, cancel);
-                }
-                catch (Exception exception) when (ConcernsOneImage(exception))
-                {
-                    report.AddFailure(getPath(item), exception.Message);
-                }
-            }));
+            await report.ShowAsync(() => ProcessAllAsync(items, getPath, process, cancellationToken));
         }
         catch (Exception exception) when (DescribeStop(exception, cancellationToken) is { } reason)
         {
@@ -53,6 +44,32 @@ internal sealed class BulkRun(Report report, int concurrency, string server, Tim
         ObjectStoreException => false,
         _ => exception is UsageException or IOException or UnauthorizedAccessException or InvalidDataException,
     };
+
+    private async Task ProcessAllAsync<T>(
+        IAsyncEnumerable<T> items, Func<T, string> getPath, Func<T, CancellationToken, Task> process,
+        CancellationToken cancellationToken)
+    {
+        var options =
+            new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = cancellationToken };
+        try
+        {
+            await Parallel.ForEachAsync(items, options, async (item, cancel) =>
+            {
+                try
+                {
+                    await process(item, cancel);
+                }
+                catch (Exception exception) when (ConcernsOneImage(exception))
+                {
+                    report.AddFailure(getPath(item), exception.Message);
+                }
+            });
+        }
+        finally
+        {
+            if (Flush is not null) await Flush();
+        }
+    }
 
     /// <returns>Null if the exception is unexpected.</returns>
     private string? DescribeStop(Exception exception, CancellationToken cancellationToken) => exception switch

@@ -1,4 +1,5 @@
 using Millrace.Hosting;
+using Millrace.Primitives.Files;
 using Millrace.Worker.Kernels;
 
 namespace Millrace.Convert;
@@ -22,6 +23,7 @@ internal static class Conversion
             var work = await DirectoryContent.RunScanAsync(
                 () => WorkList.Create(arguments, OutputSize.Parse(arguments)), cancellationToken);
             if (work.Refusal is { } refusal) return Fail(refusal);
+            FlushNames(work.UpToDate);
             if (work.Items.Count == 0)
             {
                 work.Content?.PrintSkipped();
@@ -56,16 +58,29 @@ internal static class Conversion
         await using var kernels = new ConvertKernels(arguments, images.ConvertAll(image => image.Key), BytesMax);
         if (images.Count > 1) await kernels.StartAsync(cancellationToken);
         var report = new Report(TimeProvider.System, work.Items.Count) { Skipped = work.Content?.Failed ?? 0 };
-        var converter = new ImageConverter(kernels, watermark, BytesMax, report)
+        using var batch = new FileBatch();
+        var converter = new ImageConverter(kernels, watermark, BytesMax, batch, report)
         {
             Target = work.Target,
             InPlace = arguments.InPlace ? new(arguments.Query) : null,
         };
-        await report.ShowAsync(() => Parallel.ForEachAsync(
-            images,
-            new ParallelOptions { MaxDegreeOfParallelism = kernels.Count + 1, CancellationToken = cancellationToken },
-            async (items, cancel) => await converter.ConvertAsync(items.Key, [.. items], cancel)));
+        var options =
+            new ParallelOptions { MaxDegreeOfParallelism = kernels.Count + 1, CancellationToken = cancellationToken };
+        await report.ShowAsync(async () =>
+        {
+            await Parallel.ForEachAsync(
+                images, options, async (items, cancel) => await converter.ConvertAsync(items.Key, [.. items], cancel));
+            await batch.FlushAsync();
+        });
         return report;
+    }
+
+    // An interrupted run has flushed the content of its files, but not their directories.
+    private static void FlushNames(IEnumerable<string> files)
+    {
+        var directories = new ChangedDirectories();
+        foreach (var file in files) directories.AddParentOf(file);
+        directories.Flush();
     }
 
     private static int Fail(string reason, int exitCode = ExitCode.Unusable)

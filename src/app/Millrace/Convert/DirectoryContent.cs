@@ -1,5 +1,6 @@
 using Millrace.Hosting;
 using Millrace.Imaging.Formats;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Convert;
 
@@ -77,7 +78,7 @@ internal sealed record DirectoryContent(
 
     private static bool IsImage(string path) =>
         (ImageFileExtensions.IsImage(Path.GetExtension(path)) && !IsCompanion(path))
-            || (!ImageFile.IsTemporary(path) && ImageFile.DetectFormat(path)?.IsVideo() == false);
+            || (!FileBatch.IsDraft(path) && ImageFile.DetectFormat(path)?.IsVideo() == false);
 
     private static bool IsCompanion(string path) =>
         Path.GetFileName(path).StartsWith(Companion, StringComparison.Ordinal);

@@ -2,13 +2,15 @@ using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Convert;
 
 /// <summary>
 /// Reads an image once and writes all of its sizes. Sizes that need the same decoded pixels go to a kernel together.
 /// </summary>
-internal sealed class ImageConverter(ConvertKernels kernels, byte[] watermark, long bytesMax, Report report)
+internal sealed class ImageConverter(
+    ConvertKernels kernels, byte[] watermark, long bytesMax, FileBatch batch, Report report)
 {
     /// <summary>The output directory, or null if the output is a file.</summary>
     public TargetDirectory? Target { get; init; }
@@ -16,7 +18,7 @@ internal sealed class ImageConverter(ConvertKernels kernels, byte[] watermark, l
     /// <summary>Null unless the results replace their sources.</summary>
     public InPlaceRule? InPlace { get; init; }
 
-    /// <summary>Converts one input and adds the outcome of each item to the report.</summary>
+    /// <summary>Converts one input. The report has each item's outcome once the batch has been flushed.</summary>
     public async Task ConvertAsync(string input, IReadOnlyList<WorkItem> items, CancellationToken cancellationToken)
     {
         if (await ReadAsync(input, items, cancellationToken) is not { } source) return;
@@ -80,11 +82,9 @@ internal sealed class ImageConverter(ConvertKernels kernels, byte[] watermark, l
         {
             Target?.CheckWrite(item.Output);
             var bytes = InPlace?.Apply(source, image, item.Transform) ?? image.Bytes;
-            if (InPlace is null) await ImageFile.WriteAsync(item.Output, bytes, cancellationToken);
-            else await ImageFile.ReplaceAsync(item.Output, bytes, cancellationToken);
-            report.AddSuccess(0, bytes.Length);
-            if (image.IsDamaged) report.AddDamaged(item.Input);
-            report.AddWarnings(item.Input, image.Warnings);
+            var onFinished = CreateReporter(item.Input, bytes.Length, image.IsDamaged, image.Warnings);
+            if (InPlace is null) await ImageFile.WriteAsync(batch, item.Output, bytes, onFinished, cancellationToken);
+            else await ImageFile.ReplaceAsync(batch, item.Output, bytes, onFinished, cancellationToken);
         }
         catch (Exception exception) when (
             exception is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -92,4 +92,17 @@ internal sealed class ImageConverter(ConvertKernels kernels, byte[] watermark, l
             report.AddFailure(item.Input, exception.Message);
         }
     }
+
+    private Action<Exception?> CreateReporter(string input, int size, bool isDamaged, ImageWarnings warnings) =>
+        error =>
+        {
+            if (error is not null)
+            {
+                report.AddFailure(input, error.Message);
+                return;
+            }
+            report.AddSuccess(0, size);
+            if (isDamaged) report.AddDamaged(input);
+            report.AddWarnings(input, warnings);
+        };
 }

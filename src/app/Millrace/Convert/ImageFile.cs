@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Primitives.Files;
@@ -11,8 +9,6 @@ internal static class ImageFile
 {
     private const int FirstBytes = 4096;
     private const int BlockBytes = 128 * 1024;
-    private const int NameBytesMax = 255;
-    private const string TemporarySuffix = ".part";
 
     /// <summary>
     /// Detects a file's format from its first bytes. Returns null if the file is not an image or cannot be read.
@@ -55,62 +51,49 @@ internal static class ImageFile
         return read.Length == read.Capacity ? read.GetBuffer() : read.ToArray();
     }
 
-    /// <summary>Writes an image to stdout or to a file. Replaces only a file that is empty or is an image.</summary>
+    /// <summary>Writes one image, and returns when it is on the disk.</summary>
     public static async Task WriteAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        using var batch = new FileBatch();
+        await WriteAsync(batch, path, bytes, onFinished: null, cancellationToken);
+        await batch.FlushAsync();
+    }
+
+    /// <summary>Writes an image to stdout or to a file. Replaces only a file that is empty or is an image.</summary>
+    public static async Task WriteAsync(
+        FileBatch batch, string path, ReadOnlyMemory<byte> bytes, Action<Exception?>? onFinished,
+        CancellationToken cancellationToken)
     {
         if (path == ConvertArguments.StandardStream)
         {
             await using var output = Console.OpenStandardOutput();
             await output.WriteAsync(bytes, cancellationToken);
+            onFinished?.Invoke(null);
             return;
         }
-        var hasContent = FileIdentity.FromPath(path) is { Kind: FileKind.Regular } && new FileInfo(path).Length > 0;
-        if (hasContent && !IsReplaceable(path, bytes.Span))
+        if (HasContent(path) && !IsReplaceable(path, bytes.Span))
             throw new IOException($"'{path}' is another kind of file, so it was not replaced. Specify another output.");
-        await ReplaceAsync(path, bytes, cancellationToken);
+        await ReplaceAsync(batch, path, bytes, onFinished, cancellationToken);
     }
 
-    /// <summary>
-    /// Writes an image atomically by writing a temporary file and renaming it. An existing file is replaced only after
-    /// the new file is flushed to disk, and its permissions are preserved.
-    /// </summary>
-    public static async Task ReplaceAsync(string path, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    /// <summary>Writes an image to a file, whatever that file contains.</summary>
+    public static Task ReplaceAsync(
+        FileBatch batch, string path, ReadOnlyMemory<byte> bytes, Action<Exception?>? onFinished,
+        CancellationToken cancellationToken)
     {
         if (FileIdentity.FromPath(path) is { Kind: FileKind.Special })
             throw new IOException($"'{path}' is a device, a pipe or a socket. Specify a file, or - for stdout.");
-        var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
-        Directory.CreateDirectory(folder);
-        using var draft = new DraftFile(Path.Combine(folder, GetTemporaryName(Path.GetFileName(path))));
-        await draft.Stream.WriteAsync(bytes, cancellationToken);
-        var isReplacement = File.Exists(path);
-        if (isReplacement) CopyPermissions(path, draft.Stream.Name);
-
-        // Without the flush, a power failure could lose both the old and the new content.
-        draft.Publish(path, isReplacement ? Durability.OldOrNew : Durability.None);
+        return batch.WriteAsync(path, bytes, onFinished, cancellationToken);
     }
 
-    /// <summary>Returns whether a file can be the incomplete output of a command that was killed.</summary>
-    public static bool IsTemporary(string path) =>
-        Path.GetFileName(path).StartsWith('.') && path.EndsWith(TemporarySuffix, StringComparison.Ordinal);
+    /// <summary>Returns whether a path leads to a regular file that is not empty.</summary>
+    public static bool HasContent(string path) =>
+        FileIdentity.FromPath(path) is { Kind: FileKind.Regular } && new FileInfo(path).Length > 0;
 
     // Millrace reads documents and videos too, but a picture is no newer version of one. A RAW file looks like a TIFF.
     private static bool IsReplaceable(string path, ReadOnlySpan<byte> replacement)
     {
         if (ImageFileExtensions.IsRaw(Path.GetExtension(path)) || DetectFormat(path) is not { } format) return false;
         return ImageFormats.OutputFormats.Contains(format) || format == HeaderProbe.DetectFormat(replacement);
-    }
-
-    // The name is the same in every run, so that the next run removes the file that a killed one left.
-    private static string GetTemporaryName(string name) =>
-        Encoding.UTF8.GetByteCount($".{name}{TemporarySuffix}") <= NameBytesMax
-            ? $".{name}{TemporarySuffix}"
-            : $".{System.Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}{TemporarySuffix}";
-
-    private static void CopyPermissions(string path, string part)
-    {
-        if (OperatingSystem.IsWindows()) return;
-        var mode = File.GetUnixFileMode(path);
-        // On a FAT disk, all files have the same permissions, and an attempt to set them can fail.
-        if (mode != File.GetUnixFileMode(part)) File.SetUnixFileMode(part, mode);
     }
 }

@@ -27,6 +27,9 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     /// <summary>Conversions whose output name includes the input's extension to avoid a name collision.</summary>
     public IReadOnlyList<WorkItem> Collisions { get; private init; } = [];
 
+    /// <summary>The output files that <c>--continue</c> skips.</summary>
+    public IReadOnlyList<string> UpToDate { get; private init; } = [];
+
     /// <summary>Prints a notice to stderr if any outputs were renamed to avoid a name collision.</summary>
     public void PrintCollisions()
     {
@@ -47,8 +50,9 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
             return FromError("Several sizes need an output file or directory, not --in-place or stdout.");
         var list = Build(arguments, sizes[0].Transform).Expand(sizes);
         if (FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
-        if (arguments.Continue) list = list with { Items = [.. list.Items.Where(item => !IsUpToDate(item))] };
-        return list;
+        if (!arguments.Continue) return list;
+        var items = list.Items.ToLookup(IsUpToDate);
+        return list with { Items = [.. items[false]], UpToDate = [.. items[true].Select(item => item.Output)] };
     }
 
     private WorkList Expand(IReadOnlyList<OutputSize> sizes) => this with
@@ -60,9 +64,9 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     private static WorkItem Resize(WorkItem item, OutputSize size) =>
         new(item.Input, size.GetPath(item.Output), size.Transform);
 
-    // Outputs are written atomically, so an existing output file is complete.
-    private static bool IsUpToDate(WorkItem item) =>
-        File.Exists(item.Output) && File.GetLastWriteTimeUtc(item.Output) >= File.GetLastWriteTimeUtc(item.Input);
+    // Outputs are written atomically, so an output file with content is complete.
+    private static bool IsUpToDate(WorkItem item) => ImageFile.HasContent(item.Output)
+        && File.GetLastWriteTimeUtc(item.Output) >= File.GetLastWriteTimeUtc(item.Input);
 
     private static WorkList Build(ConvertArguments arguments, Transform transform)
     {

@@ -43,8 +43,8 @@ internal sealed class RegionDirectory(string path)
     /// </returns>
     public (IReadOnlyList<string> Hosts, IReadOnlyList<string> Kept) Write(RegionHosts region)
     {
-        CreatePrivateDirectory(path);
-        CreatePrivateDirectory(GetPath("secrets"));
+        ChangedDirectories.CreateAndFlush(path, OwnerOnlyDirectory);
+        ChangedDirectories.CreateAndFlush(GetPath("secrets"), OwnerOnlyDirectory);
         var secrets = new RegionSecrets(GetPath("secrets"), region.IsJoining);
         if (!File.Exists(GetPath(HostsName))) secrets.CreateInitialSecrets();
         secrets.CreateSetupSecrets();
@@ -53,7 +53,7 @@ internal sealed class RegionDirectory(string path)
         foreach (var host in region.All)
         {
             if (!Directory.Exists(GetPath(host))) added.Add(host);
-            Directory.CreateDirectory(GetPath(host));
+            ChangedDirectories.CreateAndFlush(GetPath(host));
             kept.AddRange(
                 settings.BuildFiles(host).Where(file => !WriteWithoutOverwrite($"{host}/{file.Key}", file.Value))
                 .Select(file => $"{host}/{file.Key}"));
@@ -64,22 +64,16 @@ internal sealed class RegionDirectory(string path)
         kept.AddRange(Proxies.Select(name => $"proxy/{name}").Where(
             name => !WriteWithoutOverwrite(name, settings.BuildProxyConfig(Path.GetFileName(name)))));
         // These two files are derived from the host list and are always regenerated.
-        File.WriteAllText(GetPath(HostsName), FormatHostList(region));
-        File.WriteAllText(GetPath("region.env"), FormatVariables(region));
+        AtomicFile.Write(GetPath(HostsName), Encoding.UTF8.GetBytes(FormatHostList(region)), Durability.Full);
+        AtomicFile.Write(GetPath("region.env"), Encoding.UTF8.GetBytes(FormatVariables(region)), Durability.Full);
         return (added, kept);
-    }
-
-    private static void CreatePrivateDirectory(string folder)
-    {
-        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
-        else Directory.CreateDirectory(folder, OwnerOnlyDirectory);
     }
 
     // Writes the file if it does not exist. If it exists with different content, writes FILE.new and returns false.
     private bool WriteWithoutOverwrite(string name, string text)
     {
         var file = GetPath(name);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        ChangedDirectories.CreateAndFlush(Path.GetDirectoryName(file)!);
         File.Delete(file + NewSuffix);
         if (File.Exists(file) && File.ReadAllText(file) == text) return true;
         var isNew = !File.Exists(file);

@@ -9,6 +9,7 @@ using Millrace.Hosting;
 using Millrace.Hosting.Roles;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Jobs;
 
@@ -71,6 +72,7 @@ internal sealed class Batch : IDisposable
         new BulkRun(_report, _arguments.Concurrency, $"{_arguments.Server}", _arguments.RetryTimeout)
         {
             Interruption = "Interrupted. Submitted jobs continue to run.",
+            Flush = () => Task.Run(_journal.Flush),
         }.RunAsync(images.ToAsyncEnumerable(), image => image.Path, ProcessImageAsync, cancellationToken);
 
     private async Task ProcessImageAsync(BatchImage image, CancellationToken cancellationToken)
@@ -134,16 +136,18 @@ internal sealed class Batch : IDisposable
     {
         var files = new List<string>();
         long bytesOut = 0;
+        using var batch = new FileBatch();
         foreach (var result in ended.Results.Where(result => result.Href is not null))
         {
             var bytes = await Jobs.DownloadAsync(ended, result.Name, cancellationToken);
             var file = image.GetResultPath(result.Name, ImageFormats.FromMediaType(result.ContentType));
             var path = Path.Combine(_arguments.Output, file);
             _target.CheckWrite(path);
-            await ImageFile.WriteAsync(path, bytes, cancellationToken);
+            await ImageFile.WriteAsync(batch, path, bytes, onFinished: null, cancellationToken);
             files.Add(file);
             bytesOut += bytes.Length;
         }
+        await batch.FlushAsync();
         if (files.Count < ended.Results.Count)
         {
             _report.AddFailure(image.Path, DescribeFailure(ended));
@@ -164,7 +168,7 @@ internal sealed class Batch : IDisposable
     }
 
     private bool IsDone(JournalEntry? known) =>
-        known?.Files is { } files && files.All(file => File.Exists(Path.Combine(_arguments.Output, file)));
+        known?.Files is { } files && files.All(file => ImageFile.HasContent(Path.Combine(_arguments.Output, file)));
 
     // Computes the idempotency key. A changed image, transform or webhook results in a new job.
     private string ComputeIdempotencyKey(string path, byte[] image)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Millrace.Primitives.Files;
 
 namespace Millrace.Jobs;
 
@@ -13,10 +14,12 @@ internal sealed class BatchJournal : IDisposable
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, JournalEntry> _entries = new(StringComparer.Ordinal);
+    private readonly FileStream _file;
     private readonly StreamWriter _writer;
 
     private BatchJournal(FileStream file)
     {
+        _file = file;
         var reader = new StreamReader(file);
         var isWhole = true;
         while (reader.ReadLine() is { } line) isWhole = TryLoadLine(line);
@@ -31,7 +34,7 @@ internal sealed class BatchJournal : IDisposable
     /// </exception>
     public static BatchJournal Open(string folder)
     {
-        Directory.CreateDirectory(folder);
+        ChangedDirectories.CreateAndFlush(folder);
         var path = Path.Combine(folder, FileName);
         try
         {
@@ -50,7 +53,7 @@ internal sealed class BatchJournal : IDisposable
         lock (_lock) return _entries.GetValueOrDefault(key);
     }
 
-    /// <summary>Appends an entry and flushes it to the file.</summary>
+    /// <summary>Appends an entry, which survives a crash of the process.</summary>
     public void Append(JournalEntry entry)
     {
         lock (_lock)
@@ -59,6 +62,13 @@ internal sealed class BatchJournal : IDisposable
             _writer.WriteLine(JsonSerializer.Serialize(entry));
             _writer.Flush();
         }
+    }
+
+    /// <summary>Makes the entries survive a power failure.</summary>
+    public void Flush()
+    {
+        DiskFlush.FlushFile(_file.SafeFileHandle);
+        DiskFlush.FlushDirectory(Path.GetDirectoryName(_file.Name)!);
     }
 
     public void Dispose() => _writer.Dispose();

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Millrace.Connections;
 using Millrace.Convert;
 using Millrace.Hosting;
+using Millrace.Primitives.Files;
 using static Millrace.StoredOriginals.OriginalsConnection;
 
 namespace Millrace.StoredOriginals;
@@ -12,7 +13,7 @@ namespace Millrace.StoredOriginals;
 /// The <c>millrace originals export</c> command. It replaces or deletes a file only if the <see cref="ExportRecord"/>
 /// has the file unchanged, or if the server has its bytes.
 /// </summary>
-internal sealed class ExportCommand(OriginalsConnection call, ExportRecord record)
+internal sealed class ExportCommand(OriginalsConnection call, ExportRecord record, FileBatch batch)
 {
     private static readonly Option<bool> Delete = new("--delete")
     {
@@ -48,7 +49,8 @@ internal sealed class ExportCommand(OriginalsConnection call, ExportRecord recor
         var record = new ExportRecord(root, $"{call.Account}\n{prefix}");
         try
         {
-            return await new ExportCommand(call, record).RunAsync(root, plan);
+            using var batch = new FileBatch();
+            return await new ExportCommand(call, record, batch).RunAsync(root, plan);
         }
         finally
         {
@@ -65,9 +67,16 @@ internal sealed class ExportCommand(OriginalsConnection call, ExportRecord recor
             extra = await extra.ToAsyncEnumerable().Where(MayRemoveAsync).ToListAsync(call.Cancel);
             await DeletionGuard.CheckAsync(call, extra.Count, total, $"images in '{root}'");
         }
-        var result = await SyncRun.TransferAsync(
-            call, plan.Items, item => item.Original.Path, "downloaded", DownloadAsync);
-        if (result == ExitCode.Done) result = await SyncRun.DeleteAsync(call, extra, DeleteAsync);
+        var report = SyncRun.CreateReport(call, plan.Items.Count, "downloaded");
+        var result = await call.CreateRun(report, batch.FlushAsync).RunAsync(
+            plan.Items.ToAsyncEnumerable(), item => item.Original.Path,
+            async (item, cancel) =>
+            {
+                if (await NeedsDownloadAsync(item, cancel)) await DownloadAsync(item, report, cancel);
+                else report.AddUnchanged();
+            },
+            call.Cancel);
+        if (result == ExitCode.Done) result = await SyncRun.DeleteAsync(call, extra, DeleteAsync, batch.FlushAsync);
         if (_kept.IsEmpty) return result;
         foreach (var file in _kept.Order(StringComparer.Ordinal)) Console.Error.WriteLine($"Kept {file}");
         return ServerConnection.Reject(
@@ -75,34 +84,60 @@ internal sealed class ExportCommand(OriginalsConnection call, ExportRecord recor
             + $"move them, or add {Force.Name} to replace or delete them permanently.");
     }
 
-    private async Task<long?> DownloadAsync(ExportItem item, CancellationToken cancel)
+    private async Task<bool> NeedsDownloadAsync(ExportItem item, CancellationToken cancel)
     {
-        var (original, file) = (item.Original, item.File);
-        if (item.IsDuplicate) return null;
+        var (hash, file) = (item.Original.Sha256, item.File);
+        if (item.IsDuplicate) return false;
         if (item.Error is { } error) throw new InvalidDataException(error);
         if (file == record.FilePath) throw new InvalidDataException("The export needs this name. Rename the original.");
-        if (await HashAsync(file, cancel) == original.Sha256)
+        if (await HashAsync(file, cancel) != hash) return await MayRemoveAsync(file, cancel);
+        if (!call.IsDryRun && !record.Has(file, hash)) Adopt(file, hash);
+        return false;
+    }
+
+    // Another program or a killed export has written the file, so it may exist only in memory.
+    private void Adopt(string file, string hash)
+    {
+        using var handle = File.OpenHandle(file);
+        DiskFlush.FlushFile(handle);
+        batch.Directories.AddParentOf(file);
+        record.Add(file, hash);
+    }
+
+    private async Task DownloadAsync(ExportItem item, Report report, CancellationToken cancel)
+    {
+        var (original, file) = (item.Original, item.File);
+        if (call.PrintIfDryRun("download", original.Path))
         {
-            record.Add(file, original.Sha256);
-            return null;
+            report.AddSuccess(original.Bytes, 0);
+            return;
         }
-        if (!await MayRemoveAsync(file, cancel)) return null;
-        if (call.PrintIfDryRun("download", original.Path)) return original.Bytes;
         var bytes = await call.Retrying.DownloadAsync(original.Path, cancel);
         if (SyncRun.Hash(bytes) != original.Sha256)
             throw new InvalidDataException("The original changed during the export. Run the export again.");
 
         // The file can have been edited during the download.
-        if (!await MayRemoveAsync(file, cancel)) return null;
-        await ImageFile.ReplaceAsync(file, bytes, cancel);
-        record.Add(file, original.Sha256);
-        return bytes.Length;
+        if (await MayRemoveAsync(file, cancel)) await ImageFile.ReplaceAsync(batch, file, bytes, Finish, cancel);
+        else report.AddUnchanged();
+
+        void Finish(Exception? error)
+        {
+            if (error is not null)
+            {
+                report.AddFailure(original.Path, error.Message);
+                return;
+            }
+            record.Add(file, original.Sha256);
+            report.AddSuccess(original.Bytes, 0);
+        }
     }
 
     // The file can have been edited during the downloads.
     private async Task DeleteAsync(string file, CancellationToken cancel)
     {
-        if (await MayRemoveAsync(file, cancel)) File.Delete(file);
+        if (!await MayRemoveAsync(file, cancel)) return;
+        File.Delete(file);
+        batch.Directories.AddParentOf(file);
     }
 
     /// <summary>Returns whether a file's content may go, and otherwise notes the file as kept.</summary>

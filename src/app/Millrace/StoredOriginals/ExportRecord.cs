@@ -41,7 +41,7 @@ internal sealed class ExportRecord
         var current = _hashes.Where(file => File.Exists(Path.Join(_root, file.Key))).ToDictionary();
         if (current.ToHashSet().SetEquals(_saved.GetValueOrDefault(_source) ?? [])) return;
         _saved[_source] = current;
-        AtomicFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(_saved), Durability.OldOrNew);
+        AtomicFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(_saved), Durability.Full);
     }
 
     private Dictionary<string, Dictionary<string, string>> Read()

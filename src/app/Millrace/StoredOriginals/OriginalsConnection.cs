@@ -91,7 +91,8 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
     /// <summary>Returns a folder with one final slash, or an empty string for the root.</summary>
     public static string ToFolder(string? text) => text?.Trim('/') is { Length: > 0 } path ? Check(path) + "/" : "";
 
-    public BulkRun CreateRun(Report report) => new(report, Parsed.GetValue(Concurrency), $"{Address}", RetryTimeout);
+    public BulkRun CreateRun(Report report, Func<Task>? flush = null) =>
+        new(report, Parsed.GetValue(Concurrency), $"{Address}", RetryTimeout) { Flush = flush };
 
     /// <summary>In a dry run, prints an action and returns true.</summary>
     public bool PrintIfDryRun(string action, string path)
