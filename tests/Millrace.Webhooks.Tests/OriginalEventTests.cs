@@ -54,6 +54,34 @@ public sealed class OriginalEventTests : IDisposable
         Assert.Null(await sender.Objects.GetDeliveryAsync(Sender.Tenant, delivery.Id, Cancel));
     }
 
+    // The sender has read the delivery before the erasure, and writes it afterward.
+    [Fact]
+    public async Task Write_OfAnErasedEvent_IsUndone()
+    {
+        await using var sender = Sender.Create(_folder, []);
+        var delivery = await ScheduleAsync(sender, "main");
+
+        await sender.Objects.EraseEventAsync(Sender.Tenant, delivery.Id, Cancel);
+        await sender.Objects.PutAsync(delivery with { State = DeliveryState.Failed }, Cancel);
+
+        Assert.Null(await sender.Objects.GetDeliveryAsync(Sender.Tenant, delivery.Id, Cancel));
+    }
+
+    [Fact]
+    public async Task Ticket_OfASenderThatCrashedAfterWritingAnErasedEvent_DeletesItUnsent()
+    {
+        await using var receiver = await Receiver.StartAsync(204);
+        await using var sender = Sender.Create(_folder, [Sender.Endpoint(receiver.Url)]);
+        var delivery = await ScheduleAsync(sender, "main");
+        await sender.Objects.EraseEventAsync(Sender.Tenant, delivery.Id, Cancel);
+        await sender.Objects.ScheduleAsync(delivery, Cancel);
+
+        await HandleAsync(sender, delivery);
+
+        Assert.Empty(receiver.All);
+        Assert.Null(await sender.Objects.GetDeliveryAsync(Sender.Tenant, delivery.Id, Cancel));
+    }
+
     [Fact]
     public async Task JobEvent_NamesTheSource()
     {

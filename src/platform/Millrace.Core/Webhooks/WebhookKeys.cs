@@ -13,6 +13,7 @@ namespace Millrace.Core.Webhooks;
 /// <item>
 /// <c>webhooks/due/{yyyyMMddHHmm}/{milliseconds}-{job}-{t|r}/{tenant}</c>: scheduled attempts, earliest first.
 /// </item>
+/// <item><c>webhooks/erased/{tenant}/{id}</c>: empty objects that mark erased events.</item>
 /// <item><c>webhooks/broken/…</c>: scheduled attempts that could not be parsed.</item>
 /// <item><c>webhooks/endpoints/{tenant}/{endpoint}</c>: endpoint states.</item>
 /// </list>
@@ -25,6 +26,9 @@ public static class WebhookKeys
     /// <summary>The key prefix of all scheduled attempts.</summary>
     public const string Due = "webhooks/due/";
 
+    /// <summary>The key prefix of the marks of erased events.</summary>
+    public const string Erased = "webhooks/erased/";
+
     private const string Broken = "webhooks/broken/";
     private const string Endpoints = "webhooks/endpoints/";
     private const int TimeDigits = 14;
@@ -36,6 +40,10 @@ public static class WebhookKeys
     /// <summary>Returns the key of a job's <see cref="WebhookDelivery"/>.</summary>
     public static ObjectKey GetDeliveryKey(string tenant, Guid job) =>
         ObjectKey.Parse(GetDeliveriesPrefix(tenant) + JobKeys.EncodeId(job));
+
+    /// <summary>Returns the key of the mark of an erased event.</summary>
+    public static ObjectKey GetErasedKey(string tenant, Guid id) =>
+        ObjectKey.Parse($"{Erased}{JobKeys.EncodeTenant(tenant)}/{JobKeys.EncodeId(id)}");
 
     /// <summary>Returns the job ID in a delivery key, or null if the key is invalid.</summary>
     public static Guid? ParseJobId(ObjectKey delivery)

@@ -19,10 +19,35 @@ public sealed class WebhookObjects(IObjectStore store)
     public async Task<WebhookDelivery?> GetDeliveryAsync(ObjectKey key, CancellationToken cancellationToken) =>
         await ReadAsync(key, cancellationToken) is { } text ? WebhookSerializer.ReadDelivery(text) : null;
 
-    /// <summary>Creates or replaces a job's delivery.</summary>
-    public Task PutAsync(WebhookDelivery delivery, CancellationToken cancellationToken) => store.PutAsync(
-        WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id), WebhookSerializer.Write(delivery), PutMode.Replace,
-        cancellationToken);
+    /// <summary>Creates or replaces a delivery, unless its event has been erased.</summary>
+    public async Task PutAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
+    {
+        var key = WebhookKeys.GetDeliveryKey(delivery.Tenant, delivery.Id);
+        await store.PutAsync(key, WebhookSerializer.Write(delivery), PutMode.Replace, cancellationToken);
+        await DeleteIfErasedAsync(delivery, cancellationToken);
+    }
+
+    /// <summary>
+    /// Deletes the event of an upload for good. Its mark is stored first, and a writer reads the mark after its write,
+    /// so one of the two deletes a delivery that is written at the same time.
+    /// </summary>
+    public async Task EraseEventAsync(string tenant, Guid id, CancellationToken cancellationToken)
+    {
+        await store.PutAsync(WebhookKeys.GetErasedKey(tenant, id), Stream.Null, 0, PutMode.Replace, cancellationToken);
+        await store.DeleteAsync(WebhookKeys.GetDeliveryKey(tenant, id), cancellationToken);
+    }
+
+    public async Task<bool> IsEventErasedAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        await store.HeadAsync(WebhookKeys.GetErasedKey(tenant, id), cancellationToken) is not null;
+
+    /// <summary>Deletes a delivery whose event has been erased, and returns whether it did.</summary>
+    public async Task<bool> DeleteIfErasedAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
+    {
+        var (tenant, id) = (delivery.Tenant, delivery.Id);
+        if (!delivery.IsOriginalEvent || !await IsEventErasedAsync(tenant, id, cancellationToken)) return false;
+        await store.DeleteAsync(WebhookKeys.GetDeliveryKey(tenant, id), cancellationToken);
+        return true;
+    }
 
     /// <summary>Stores a delivery that has a body, and schedules its first attempt. This is idempotent.</summary>
     public async Task ScheduleAsync(WebhookDelivery delivery, CancellationToken cancellationToken)

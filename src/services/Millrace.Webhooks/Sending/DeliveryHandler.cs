@@ -63,6 +63,9 @@ internal sealed partial class DeliveryHandler(
     private async Task<PendingDelivery?> ReadAsync(Ticket ticket, CancellationToken cancellationToken)
     {
         var known = await objects.GetDeliveryAsync(ticket.Tenant, ticket.Id, cancellationToken);
+
+        // A sender can have crashed between writing an erased event and noticing that.
+        if (known is not null && await objects.DeleteIfErasedAsync(known, cancellationToken)) return null;
         var isReplay = WebhookTickets.IsReplay(ticket);
         if (isReplay && known is { State: not DeliveryState.Pending }) known = Restart(known);
         if (known?.Body is not { } body) return await ReadJobAsync(ticket, known, cancellationToken);
