@@ -21,6 +21,7 @@ using Millrace.Edge.Jobs;
 using Millrace.Edge.Jobs.Cleanup;
 using Millrace.Edge.Jobs.Recovery;
 using Millrace.Edge.Originals;
+using Millrace.Edge.Tasks;
 using Millrace.Edge.Tests.Dispatch;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
@@ -58,7 +59,7 @@ internal sealed class JobServer : IAsyncDisposable
     /// <summary>The keys of all stored objects except leases and the entries that the recovery maintains.</summary>
     public IReadOnlyList<string> Keys =>
     [
-        .. Store.Keys.Where(
+        .. Parts.StoredKeys.Where(
             key => key.Split('/')[0] + "/" is not (SweepLease.Prefix or JobRecovery.LeasePrefix or JobKeys.Open)),
     ];
 
@@ -96,9 +97,29 @@ internal sealed class JobServer : IAsyncDisposable
         parts.Services?.Invoke(builder.Services);
         var app = builder.Build();
         app.MapEdge();
+        var failure = parts.Store.Failure;
+        parts.Store.Failure = null;
         await app.StartAsync(Cancel);
-        return new JobServer(app, log, parts);
+        var server = new JobServer(app, log, parts);
+
+        // Tests count the store's calls, so the task that every edge starts with must have ended.
+        var upgrade = app.Services.GetRequiredService<UpgradeMark>();
+        await Wait.UntilAsync(async () => await upgrade.FindTimeAsync(Cancel) is not null, "the edge has started");
+        await server.RunTasksAsync();
+        parts.Store.Heal();
+        parts.Store.Failure = failure;
+        return server;
     }
+
+    /// <summary>Waits until no task is due.</summary>
+    public Task RunTasksAsync() => Wait.UntilAsync(
+        async () =>
+        {
+            App.Services.GetRequiredService<TaskRunner>().Wake();
+            var tasks = App.Services.GetRequiredService<TaskList>().ListAsync(Cancel);
+            return !await tasks.AnyAsync(task => task.DueAt <= Parts.Time.GetUtcNow(), Cancel);
+        },
+        "no task is due");
 
     public Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string address, HttpContent? content = null, params (string Name, string Value)[] headers)
@@ -176,6 +197,9 @@ internal sealed class JobServerParts
     public ShiftedTime Time { get; } = new();
 
     public MemoryObjectStore Store { get; }
+
+    /// <summary>The keys of all stored objects except the mark that every edge stores when it starts.</summary>
+    public IEnumerable<string> StoredKeys => Store.Keys.Where(key => key != UpgradeMark.Key.ToString());
 
     public MemoryQueue Queue { get; } = new();
 

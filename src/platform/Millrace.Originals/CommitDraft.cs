@@ -28,6 +28,9 @@ internal sealed class CommitDraft(string tenant, IndexCommit basis, DateTimeOffs
     /// <inheritdoc cref="IndexCommit.Garbage"/>
     public IReadOnlyList<string> Garbage => _garbage;
 
+    /// <inheritdoc cref="IndexCommit.GarbageFiles"/>
+    public List<DiscardedFile> GarbageFiles { get; } = [];
+
     /// <inheritdoc cref="IndexCommit.GarbageBytes"/>
     public long GarbageBytes { get; private set; } = basis.GarbageBytes + basis.Root.EstimateBytes();
 
@@ -35,6 +38,12 @@ internal sealed class CommitDraft(string tenant, IndexCommit basis, DateTimeOffs
     {
         _garbage.Add(key.ToString());
         GarbageBytes += bytes;
+    }
+
+    public void Discard(DiscardedFile file, long bytes)
+    {
+        Discard(OriginalKeys.Content(tenant, file.Version), bytes);
+        GarbageFiles.Add(file);
     }
 
     public string CreateName() =>

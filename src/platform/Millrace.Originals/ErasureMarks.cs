@@ -18,34 +18,21 @@ public sealed class ErasureMarks(IObjectStore store)
     /// </summary>
     public async Task<string> ReadStampAsync(string tenant, string path, CancellationToken cancellationToken)
     {
-        var folders = Enumerable.Range(1, path.Length).Where(end => path[end - 1] == '/').Select(end => path[..end]);
-        var marks = await Task.WhenAll(folders.Append(path).Select(
+        var marks = await Task.WhenAll(OriginalSelection.GetAllOf(path).Select(
             each => store.ReadJsonAsync(GetKey(tenant, each), IndexJson.Default.String, cancellationToken)));
-        var all = string.Concat(marks);
-        return all.Length == 0 ? "" : Convert.ToHexStringLower(Hash(all), 0, StampBytes);
+        var all = Encoding.UTF8.GetBytes(string.Concat(marks));
+        return all.Length == 0 ? "" : Convert.ToHexStringLower(SHA256.HashData(all), 0, StampBytes);
     }
 
-    /// <summary>Records that an upload was erased before its event was published.</summary>
-    public Task AddUploadAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
-        store.PutAsync(GetKey(tenant, id), ReadOnlyMemory<byte>.Empty, PutMode.Replace, cancellationToken);
+    /// <summary>Disables the upload URLs that have been issued for a selection.</summary>
+    public Task AddAsync(string tenant, OriginalSelection erased, CancellationToken cancellationToken) =>
+        store.WriteJsonAsync(
+            GetKey(tenant, erased), RandomNumberGenerator.GetHexString(2 * StampBytes), IndexJson.Default.String,
+            PutMode.Replace, cancellationToken);
 
-    public async Task<bool> HasUploadAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
-        await store.HeadAsync(GetKey(tenant, id), cancellationToken) is not null;
-
-    /// <summary>Returns the key prefix of a tenant's marks and of the journals of its unfinished erasures.</summary>
+    /// <summary>Returns the key prefix of a tenant's marks and <see cref="ErasureJournal"/> objects.</summary>
     internal static string GetPrefix(string tenant) => OriginalKeys.GetPrefix(tenant) + "erasures/";
 
-    /// <summary>Returns the text that starts the keys of a path's or a folder's mark and journal.</summary>
-    internal static string GetStem(string tenant, string erased) =>
-        GetPrefix(tenant) + Convert.ToHexStringLower(Hash(OriginalPath.Normalize(erased)));
-
-    internal Task AddAsync(string tenant, string erased, CancellationToken cancellationToken) => store.WriteJsonAsync(
-        GetKey(tenant, erased), RandomNumberGenerator.GetHexString(2 * StampBytes), IndexJson.Default.String,
-        PutMode.Replace, cancellationToken);
-
-    private static ObjectKey GetKey(string tenant, string erased) => ObjectKey.Parse(GetStem(tenant, erased) + ".mark");
-
-    private static ObjectKey GetKey(string tenant, Guid id) => ObjectKey.Parse($"{GetPrefix(tenant)}{id:N}.mark");
-
-    private static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
+    private static ObjectKey GetKey(string tenant, OriginalSelection erased) =>
+        ObjectKey.Parse($"{GetPrefix(tenant)}{erased.Hash}.mark");
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Millrace.Core.Originals;
 
 namespace Millrace.Originals;
 
@@ -15,9 +16,13 @@ namespace Millrace.Originals;
 /// <param name="Trash">
 /// The name of the <see cref="TrashState"/>, or null if it is unknown because release 0.4 has dropped the property.
 /// </param>
+/// <param name="GarbageFiles">
+/// The files in <paramref name="Garbage"/>, except erased ones. Null in a commit of release 0.7 or earlier.
+/// </param>
 internal sealed record IndexCommit(
     long Number, Guid Id, DateTimeOffset At, IndexNode Root, long Count, StoredBytesDay Today, string? History,
-    IReadOnlyList<string> Garbage, long GarbageBytes = 0, string? Trash = null)
+    IReadOnlyList<string> Garbage, long GarbageBytes = 0, string? Trash = null,
+    IReadOnlyList<DiscardedFile>? GarbageFiles = null)
 {
     /// <summary>The state of a tenant that has never stored an original.</summary>
     public static IndexCommit None { get; } = new(0, default, default, IndexNode.Empty, 0, default, null, []);
@@ -27,6 +32,17 @@ internal sealed record IndexCommit(
 
     /// <inheritdoc cref="StorageSize.StoredBytes"/>
     [JsonIgnore] public long StoredBytes => Today.Closing + Today.ClosingExcess;
+}
+
+/// <summary>What an erasure needs to recognize a file that is garbage. The property names are stored.</summary>
+/// <param name="Path">The last path of the file.</param>
+public sealed record DiscardedFile(Guid Version, string Path, string Sha256)
+{
+    /// <inheritdoc cref="StoredOriginal.Source"/>
+    [JsonIgnore] public string Source => OriginalPath.SourcePrefix + Path;
+
+    /// <inheritdoc cref="StoredOriginal.CacheTag"/>
+    [JsonIgnore] public string CacheTag => StoredOriginal.GetCacheTag(Version);
 }
 
 /// <summary>An immutable node of a B+ tree. A leaf has only originals, and any other node has only children.</summary>

@@ -71,12 +71,13 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     }
 
     /// <summary>Removes one version without using the trash, if it is live. The caller deletes its file.</summary>
-    public async Task EraseAsync(StoredOriginal original, CancellationToken cancellationToken)
+    public async Task<bool> EraseAsync(StoredOriginal original, CancellationToken cancellationToken)
     {
         var current = await _live.FindAsync(original.Path, cancellationToken);
-        if (current?.Version != original.Version) return;
+        if (current?.Version != original.Version) return false;
         await SetAsync(original.Path, current, null, cancellationToken);
         draft.Discard(OriginalKeys.Content(draft.Tenant, original.Version));
+        return true;
     }
 
     /// <summary>Records that an announced write is part of the commit.</summary>
@@ -110,7 +111,7 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         var trash = editor is not null && (editor.HasChanges || needsName) ? editor.Build() : null;
         var commit = new IndexCommit(
             basis.Number + 1, draft.Id, draft.Now, _live.Root, _count, today, history, draft.Garbage,
-            draft.GarbageBytes, _isCleared ? TrashState.None.Name : trash?.Name ?? basis.Trash);
+            draft.GarbageBytes, _isCleared ? TrashState.None.Name : trash?.Name ?? basis.Trash, draft.GarbageFiles);
         return (commit, trash);
     }
 
@@ -175,7 +176,7 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     }
 
     private void Discard(StoredOriginal original) =>
-        draft.Discard(OriginalKeys.Content(draft.Tenant, original.Version), original.Bytes);
+        draft.Discard(new DiscardedFile(original.Version, original.Path, original.Sha256), original.Bytes);
 }
 
 /// <summary>An upload or a deletion.</summary>

@@ -73,7 +73,8 @@ internal sealed class LatestCommits(CommitLog log, TimeProvider time)
 
         public long CheckedAt => checkedAt;
 
-        public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes);
+        public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes)
+            + ((commit.GarbageFiles?.Count ?? 0) * IndexNode.ItemBytes);
 
         public Task? Refresh { get; set; }
     }

@@ -5,64 +5,105 @@ using Millrace.Core.Originals;
 namespace Millrace.Originals;
 
 /// <summary>
-/// Deletes, ahead of the sweep, a tenant's files that neither its originals nor its trash list: the garbage of recent
-/// commits, whose paths are no longer known, and the files of interrupted writes.
+/// A snapshot of a tenant's files that neither its originals nor its trash list: the garbage of recent commits, and the
+/// files of writes without a commit. Erasures delete their part ahead of the sweep. Methods throw
+/// <see cref="ObjectStoreException"/> if the store fails. Not thread-safe.
 /// </summary>
-internal sealed class LeftoverFiles(OriginalLibrary library, string tenant)
+public sealed class LeftoverFiles
 {
     private const int ConcurrencyMax = 16;
 
     // The commit of an upload can begin just before the upload is too old.
     private static readonly TimeSpan AbandonedAfter = OriginalSweep.WriteDurationMax + TimeSpan.FromMinutes(1);
 
-    private readonly IObjectStore _store = library.Store;
+    private readonly OriginalLibrary _library;
+    private readonly string _tenant;
+    private readonly List<(ObjectHead Announcement, string Path)> _writes = [];
+    private List<DiscardedFile> _described = [];
+    private List<ObjectKey> _undescribed = [];
+    private IReadOnlyList<DiscardedFile> _inLatestCommit = [];
 
-    public static Task DeleteAsync(
+    private LeftoverFiles(OriginalLibrary library, string tenant) => (_library, _tenant) = (library, tenant);
+
+    public static async Task<LeftoverFiles> ReadAsync(
+        OriginalLibrary library, string tenant, CancellationToken cancellationToken)
+    {
+        var (store, files) = (library.Store, new LeftoverFiles(library, tenant));
+
+        // The listing comes first, so that each of its writes is either in the commits or still uncommitted.
+        var announced = await store.ListAsync(OriginalKeys.Changes, null, cancellationToken)
+            .Where(head => OriginalKeys.ParseChange(head.Key)?.Tenant == tenant).ToListAsync(cancellationToken);
+        var garbage = await files.ReadGarbageAsync(cancellationToken);
+        foreach (var head in announced.Where(head => !garbage.Contains(head.Key.ToString())))
+        {
+            if (await store.ReadJsonAsync(head.Key, IndexJson.Default.String, cancellationToken) is { } path)
+                files._writes.Add((head, path));
+        }
+        return files;
+    }
+
+    /// <summary>
+    /// Deletes the garbage that has a selected path or an erased hash, or whose commit records neither. The other files
+    /// stay, because a bucket's running backup can need them.
+    /// </summary>
+    /// <returns>The files whose path or hash has matched.</returns>
+    public async Task<List<DiscardedFile>> DeleteGarbageAsync(
+        OriginalSelection? selection, IReadOnlySet<string> hashes, CancellationToken cancellationToken)
+    {
+        var matches = _described.FindAll(IsErased);
+        var keys = matches.Select(file => OriginalKeys.Content(_tenant, file.Version));
+        await DeleteAsync(_library.Store, keys.Concat(_undescribed), cancellationToken);
+        await _library.Store.DeleteUnlistedAsync(OriginalKeys.GetPrefix(_tenant), hashes, cancellationToken);
+        _undescribed = [];
+
+        // The sweep never deletes the latest commit, which would keep the path.
+        if (_inLatestCommit.Any(IsErased)) await _library.Trash.TouchAsync(_tenant);
+        return matches;
+
+        bool IsErased(DiscardedFile file) => selection?.Matches(file.Path) == true || hashes.Contains(file.Sha256);
+    }
+
+    /// <summary>Deletes the files of abandoned writes. Returns false if a write may still be committed.</summary>
+    public async Task<bool> TrySettleWritesAsync(OriginalSelection selection, CancellationToken cancellationToken)
+    {
+        foreach (var (announcement, _) in _writes.Where(write => selection.Matches(write.Path)))
+        {
+            var now = await _library.Sweep.ReadClockAsync(cancellationToken);
+            if (now - announcement.ModifiedAt < AbandonedAfter) return false;
+            var version = OriginalKeys.ParseChange(announcement.Key)!.Value.Id;
+            await _library.Store.DeleteAsync(OriginalKeys.Content(_tenant, version), cancellationToken);
+            await _library.Store.DeleteAsync(announcement.Key, cancellationToken);
+        }
+        return true;
+    }
+
+    internal static Task DeleteAsync(
         IObjectStore store, IEnumerable<ObjectKey> keys, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(
             keys, Limit(cancellationToken), async (key, canceled) => await store.DeleteAsync(key, canceled));
 
-    /// <summary>Returns false if a write to a selected path may still be committed.</summary>
-    public async Task<bool> TryDeleteAsync(OriginalSelection selection, CancellationToken cancellationToken)
-    {
-        // The listing comes first, so that each of its writes is either in the commits or still uncommitted.
-        var announced = await _store.ListAsync(OriginalKeys.Changes, null, cancellationToken)
-            .Where(head => OriginalKeys.ParseChange(head.Key)?.Tenant == tenant).ToListAsync(cancellationToken);
-        var garbage = await ReadGarbageAsync(cancellationToken);
-        var contents = OriginalKeys.GetContentsPrefix(tenant);
-        var files = garbage.Where(key => key.StartsWith(contents, StringComparison.Ordinal));
-        await DeleteAsync(_store, files.Select(ObjectKey.Parse), cancellationToken);
-        var isSettled = true;
-        foreach (var announcement in announced.Where(head => !garbage.Contains(head.Key.ToString())))
-            isSettled &= await TrySettleAsync(announcement, selection, cancellationToken);
-        return isSettled;
-    }
-
+    // Returns the keys of all garbage.
     private async Task<HashSet<string>> ReadGarbageAsync(CancellationToken cancellationToken)
     {
-        var log = new CommitLog(_store);
-        var collected = await log.ReadCollectedAsync(tenant, cancellationToken);
-        var latest = await log.ReadLatestAsync(tenant, IndexCommit.None, cancellationToken);
-        ConcurrentBag<IReadOnlyList<string>> lists = [];
+        var log = new CommitLog(_library.Store);
+        var collected = await log.ReadCollectedAsync(_tenant, cancellationToken);
+        var latest = await log.ReadLatestAsync(_tenant, IndexCommit.None, cancellationToken);
+        ConcurrentBag<(IReadOnlyList<string> Keys, IReadOnlyList<DiscardedFile>? Files)> commits = [];
         await Parallel.ForAsync(collected + 1, latest.Number + 1, Limit(cancellationToken), async (number, canceled) =>
         {
             // The sweep deletes a commit only after its garbage.
-            if (await log.ReadAsync(tenant, number, canceled) is { } commit) lists.Add(commit.Garbage);
+            if (await log.ReadAsync(_tenant, number, canceled) is { } commit)
+                commits.Add((commit.Garbage, commit.GarbageFiles));
         });
-        return [.. lists.SelectMany(keys => keys)];
-    }
-
-    private async Task<bool> TrySettleAsync(
-        ObjectHead announcement, OriginalSelection selection, CancellationToken cancellationToken)
-    {
-        var path = await _store.ReadJsonAsync(announcement.Key, IndexJson.Default.String, cancellationToken);
-        if (path is null || !selection.Matches(path)) return true;
-        var now = await library.Sweep.ReadClockAsync(cancellationToken);
-        if (now - announcement.ModifiedAt < AbandonedAfter) return false;
-        var version = OriginalKeys.ParseChange(announcement.Key)!.Value.Id;
-        await _store.DeleteAsync(OriginalKeys.Content(tenant, version), cancellationToken);
-        await _store.DeleteAsync(announcement.Key, cancellationToken);
-        return true;
+        var contents = OriginalKeys.GetContentsPrefix(_tenant);
+        _inLatestCommit = latest.GarbageFiles ?? [];
+        _described = [.. commits.SelectMany(commit => commit.Files ?? [])];
+        _undescribed =
+        [
+            .. commits.Where(commit => commit.Files is null).SelectMany(commit => commit.Keys)
+                .Where(key => key.StartsWith(contents, StringComparison.Ordinal)).Select(ObjectKey.Parse),
+        ];
+        return [.. commits.SelectMany(commit => commit.Keys)];
     }
 
     private static ParallelOptions Limit(CancellationToken cancellationToken) =>

@@ -21,6 +21,16 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
             ? _own
             : _shared;
 
+    /// <summary>Returns whether a tenant uses the shared library, or did so before it was restricted.</summary>
+    /// <exception cref="ObjectStoreException">The shared store failed.</exception>
+    public async Task<bool> UsesSharedAsync(Caller caller, CancellationToken cancellationToken)
+    {
+        if (_shared is null) return false;
+        if (Select(caller) == _shared) return true;
+        var entry = ObjectKey.Parse(OriginalKeys.Tenants + caller.Tenant);
+        return await _shared.Store.HeadAsync(entry, cancellationToken) is not null;
+    }
+
     /// <summary>Stores <see cref="SharedOriginalsStore.Marker"/> if the region uses a shared store.</summary>
     /// <exception cref="ObjectStoreException">The region's own store failed.</exception>
     public async Task MarkSharingAsync(CancellationToken cancellationToken)

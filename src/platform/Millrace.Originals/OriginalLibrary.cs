@@ -33,7 +33,7 @@ public sealed class OriginalLibrary
         Sweep = new(store, log, _tree, _writer, Trash, time);
         _garbage = new(store, log, Sweep, time);
         ErasureMarks = new(store);
-        Unfinished = new(store, time);
+        Unfinished = new(store);
     }
 
     public IObjectStore Store { get; }

@@ -122,7 +122,12 @@ public sealed class OriginalSweep
 
     /// <summary>Lists the tenants that have stored originals and have not been erased.</summary>
     public IAsyncEnumerable<string> ListTenantsAsync(CancellationToken cancellationToken) =>
+        ListTenantsAsync([], cancellationToken);
+
+    /// <summary>Also lists the given tenants, unless they have been erased.</summary>
+    public IAsyncEnumerable<string> ListTenantsAsync(IEnumerable<string> others, CancellationToken cancellationToken) =>
         ListKeysAsync(OriginalKeys.Tenants, null, cancellationToken).Select(OriginalKeys.GetName)
+            .Concat(others.ToAsyncEnumerable())
             .Except(ListKeysAsync(OriginalKeys.Erasures, null, cancellationToken).Select(OriginalKeys.GetName));
 
     /// <summary>Deletes a tenant's files, paths and trash. Only the history of its stored bytes remains.</summary>

@@ -51,7 +51,9 @@ public sealed record StoredOriginal(
     [JsonIgnore] public string Source => OriginalPath.SourcePrefix + Path;
 
     /// <summary>The cache tag of the images that are converted from this version.</summary>
-    [JsonIgnore] public string CacheTag => $"original:{Version:N}";
+    [JsonIgnore] public string CacheTag => GetCacheTag(Version);
+
+    internal static string GetCacheTag(Guid version) => $"original:{version:N}";
 
     /// <summary>Returns whether an upload with this idempotency key and content has stored this version.</summary>
     public bool IsResultOf(string? request, string sha256) =>

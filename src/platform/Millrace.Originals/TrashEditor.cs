@@ -45,20 +45,22 @@ internal sealed class TrashEditor(
     /// <param name="releases">Whether the file is deleted without waiting for the sweep.</param>
     public async Task RemoveAsync(string id, bool releases, CancellationToken cancellationToken)
     {
-        if (await _records.FindAsync(id, cancellationToken) is not null)
-        {
-            await _records.SetAsync(id, null, cancellationToken);
-            _removedRecords++;
-        }
-        if (await _entries.FindAsync(id, cancellationToken) is not { } item) return;
-        await _entries.SetAsync(id, null, cancellationToken);
-        (Count, Bytes) = (Count - 1, Bytes - item.Bytes);
+        if (await TakeAsync(id, cancellationToken) is not { } item) return;
 
         // A state that was found through its marker might not belong to this index, for example after a restore.
         if ((await live.FindAsync(item.Trashed!.Path, cancellationToken))?.Version == item.Version) return;
-        var file = OriginalKeys.Content(draft.Tenant, item.Version);
-        draft.Discard(file, releases ? 0 : item.Bytes);
-        if (releases) draft.Released.Add(file);
+        draft.Discard(new DiscardedFile(item.Version, item.Trashed.Path, item.Sha256), releases ? 0 : item.Bytes);
+        if (releases) draft.Released.Add(OriginalKeys.Content(draft.Tenant, item.Version));
+    }
+
+    /// <summary>Removes an entry or an eviction record, and records no path. The caller deletes the file.</summary>
+    /// <returns>False if neither exists.</returns>
+    public async Task<bool> EraseAsync(string id, CancellationToken cancellationToken)
+    {
+        var records = _removedRecords;
+        if (await TakeAsync(id, cancellationToken) is not { } item) return _removedRecords > records;
+        draft.Discard(OriginalKeys.Content(draft.Tenant, item.Version));
+        return true;
     }
 
     /// <summary>Removes the oldest entries and records if they have expired, and returns their number.</summary>
@@ -90,5 +92,19 @@ internal sealed class TrashEditor(
             Evicted = records > 0 ? state.Evicted! with { Count = records, Root = _records.Root } : null,
             ImportedPeak = ImportedPeak,
         };
+    }
+
+    // Returns the removed entry, or null if the ID has none.
+    private async Task<StoredOriginal?> TakeAsync(string id, CancellationToken cancellationToken)
+    {
+        if (await _records.FindAsync(id, cancellationToken) is not null)
+        {
+            await _records.SetAsync(id, null, cancellationToken);
+            _removedRecords++;
+        }
+        if (await _entries.FindAsync(id, cancellationToken) is not { } item) return null;
+        await _entries.SetAsync(id, null, cancellationToken);
+        (Count, Bytes) = (Count - 1, Bytes - item.Bytes);
+        return item;
     }
 }

@@ -14,16 +14,13 @@ namespace Millrace.Originals;
 /// without a record are garbage. The empty object <c>original-upload-receipts/{ID}</c> shows that an upload has become
 /// an original.
 /// </remarks>
-public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
+public sealed class UnfinishedUploads(IObjectStore store)
 {
     /// <summary>The maximum number of one tenant's unfinished uploads.</summary>
     public const int CountMax = 1_000;
 
     /// <summary>The maximum total length of one tenant's unfinished uploads.</summary>
     public const long BytesMax = 8L << 30;
-
-    /// <summary>The time from the creation of an upload to its expiration.</summary>
-    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
 
     private const string Records = "original-uploads/";
     private const string Receipts = "original-upload-receipts/";
@@ -35,12 +32,9 @@ public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
     /// Creates an upload. It replaces any earlier upload of the same URL, so that one URL cannot use up the limits.
     /// </summary>
     /// <param name="storedBytesMax">The tenant's storage limit, which also limits its unfinished uploads.</param>
-    /// <returns>The ID, or null if the tenant has reached a limit.</returns>
-    public async Task<UploadId?> CreateAsync(
-        string tenant, string urlHash, long length, UnfinishedUpload upload, long? storedBytesMax)
+    /// <returns>False if the tenant has reached a limit.</returns>
+    public async Task<bool> TryCreateAsync(string tenant, UploadId id, UnfinishedUpload upload, long? storedBytesMax)
     {
-        var now = time.GetUtcNow();
-        var id = new UploadId(now + Lifetime, urlHash, Guid.CreateVersion7(now), length);
         var (key, none) = (GetKey(tenant, id), CancellationToken.None);
 
         // The record is stored first, so that concurrent creations count each other.
@@ -48,12 +42,12 @@ public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
         List<UploadId> others = [];
         await foreach (var (_, other) in ListIdsAsync($"{Records}{tenant}/", none))
         {
-            if (other.UrlHash == urlHash && other.ExpiresAt < id.ExpiresAt) await DeleteAsync(tenant, other, none);
+            if (other.UrlHash == id.UrlHash && other.ExpiresAt < id.ExpiresAt) await DeleteAsync(tenant, other, none);
             else if (other != id) others.Add(other);
         }
-        if (await MakeRoomAsync(tenant, id, others, Math.Min(BytesMax, storedBytesMax ?? BytesMax))) return id;
+        if (await MakeRoomAsync(tenant, id, others, Math.Min(BytesMax, storedBytesMax ?? BytesMax))) return true;
         await DeleteAsync(tenant, id, none);
-        return null;
+        return false;
     }
 
     /// <summary>Returns the record of an upload, or null if the upload is complete or does not exist.</summary>
@@ -114,23 +108,22 @@ public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
             await DeleteAsync(tenant, id, cancellationToken);
             count++;
         }
-        await DeleteOrphansAsync($"{UploadParts.Prefix}{tenant}/", cancellationToken);
+        await foreach (var (_, id) in ListIdsAsync($"{UploadParts.Prefix}{tenant}/", cancellationToken).Distinct())
+            await DeleteIfOrphanedAsync(tenant, id, cancellationToken);
         await store.DeleteUnlistedAsync($"{UploadParts.Prefix}{tenant}/", hashes: null, cancellationToken);
         return count;
     }
 
-    /// <summary>Deletes the expired uploads of all tenants, and the remains of interrupted deletions.</summary>
-    public async Task DeleteExpiredAsync(CancellationToken cancellationToken)
+    /// <summary>Lists the uploads of all tenants that have a record, parts or a receipt, possibly repeatedly.</summary>
+    /// <returns>The tenant is null for a receipt.</returns>
+    public IAsyncEnumerable<(string? Tenant, UploadId Id)> ListAllAsync(CancellationToken cancellationToken)
     {
-        var now = time.GetUtcNow();
-        await foreach (var (tenant, id) in ListIdsAsync(Records, cancellationToken))
-        {
-            if (id.ExpiresAt <= now) await store.DeleteAsync(GetKey(tenant, id), cancellationToken);
-        }
-        await DeleteOrphansAsync(UploadParts.Prefix, cancellationToken);
-        var receipts = store.ListAsync(Receipts, null, cancellationToken)
-            .TakeWhile(head => UploadId.Parse(OriginalKeys.GetName(head.Key))?.ExpiresAt <= now);
-        await foreach (var head in receipts) await store.DeleteAsync(head.Key, cancellationToken);
+        var unfinished = ListIdsAsync(Records, cancellationToken)
+            .Concat(ListIdsAsync(UploadParts.Prefix, cancellationToken));
+        var complete = store.ListAsync(Receipts, null, cancellationToken)
+            .Select(head => UploadId.Parse(OriginalKeys.GetName(head.Key))).OfType<UploadId>();
+        return unfinished.Select(upload => ((string?)upload.Tenant, upload.Id))
+            .Concat(complete.Select(id => ((string?)null, id)));
     }
 
     // The other uploads are sorted by age, with the oldest first.
@@ -154,12 +147,6 @@ public sealed class UnfinishedUploads(IObjectStore store, TimeProvider time)
     {
         await store.DeleteAsync(GetKey(tenant, id), cancellationToken);
         await GetParts(tenant, id).DeleteAsync(cancellationToken);
-    }
-
-    private async Task DeleteOrphansAsync(string prefix, CancellationToken cancellationToken)
-    {
-        await foreach (var (tenant, id) in ListIdsAsync(prefix, cancellationToken).Distinct())
-            await DeleteIfOrphanedAsync(tenant, id, cancellationToken);
     }
 
     private async Task<bool> DeleteIfOrphanedAsync(string tenant, UploadId id, CancellationToken cancellationToken)

@@ -10,6 +10,12 @@ namespace Millrace.Originals;
 /// <param name="Length">The size of the whole file in bytes.</param>
 public sealed partial record UploadId(DateTimeOffset ExpiresAt, string UrlHash, Guid Random, long Length)
 {
+    /// <summary>The time from the creation of an upload to its expiration.</summary>
+    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(12);
+
+    public static UploadId Create(DateTimeOffset now, string urlHash, long length) =>
+        new(now + Lifetime, urlHash, Guid.CreateVersion7(now), length);
+
     /// <summary>Parses the result of <see cref="ToString"/>. Returns null for any other text.</summary>
     public static UploadId? Parse(string text)
     {

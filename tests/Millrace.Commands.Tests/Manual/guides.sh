@@ -28,7 +28,7 @@ API_KEY=$(cat api.key) SIGNING_KEY=$(jq -r .key pair.json) SIGNING_SALT=$(jq -r 
 export API_KEY SIGNING_KEY SIGNING_SALT
 millrace originals import photos --key-file api.key
 for page in image-urls signing sources presets-and-watermarks responsive-images formats convert-a-file \
-  jobs-and-webhooks budgets caching originals uploads trash; do run $page; done
+  jobs-and-webhooks budgets caching originals uploads trash erasure; do run $page; done
 
 # A second tenant.
 millrace tenants create --name Acme --plan standard --data data

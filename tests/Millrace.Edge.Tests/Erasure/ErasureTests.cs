@@ -1,41 +1,34 @@
 using System.Text;
-using Microsoft.Extensions.DependencyInjection;
-using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
-using Millrace.Core.Purges;
-using Millrace.Core.Tickets;
 using Millrace.Edge.Delivery.Cache;
-using Millrace.Edge.Erasure;
-using Millrace.Edge.Tests.Delivery;
 using Millrace.Edge.Tests.Originals;
 using Millrace.Originals;
 using Millrace.Testing;
+using static Millrace.Edge.Tests.Erasure.ErasureSteps;
 
 namespace Millrace.Edge.Tests.Erasure;
 
 /// <summary>Tests the erasure of originals and of jobs. The width of a test image identifies its bytes.</summary>
 public sealed class ErasureTests
 {
-    private static readonly object Seller = new { prefix = "sellers/4/" };
-
     [Fact]
     public async Task Erase_OfAFolder_RemovesItsFilesAndJobsAndNothingElse()
     {
         await using var server = await OriginalsServer.StartAsync();
-        var erasedJobs = await FillAsync(server, "sellers/4/");
+        var erasedJobs = await server.FillAsync("sellers/4/");
         await server.PutAsync("sellers/4/shared.png", 5);
         await server.PutAsync("sellers/42/shared.png", 5);
-        var keptJob = await RunJobAsync(server, "sellers/42/shared.png");
+        var keptJob = await server.RunJobAsync("sellers/42/shared.png");
 
-        var counted = await EraseAsync(server, new { prefix = "sellers/4/", dryRun = true });
+        var counted = await server.EraseAsync(dryRun: true);
         Assert.Equal(200, (await server.ViewAsync("sellers/4/a.png")).Status);
-        var erased = await EraseAsync(server, Seller);
+        var erased = await server.EraseAsync();
 
         const string counts = """{"originals":3,"trashEntries":1,"jobs":2,"events":0,"uploads":0,"complete":true}""";
-        Assert.Equal((counts, counts), (counted.Text, erased.Text));
-        Assert.Empty(FindImages(server, 1, 2, 3));
+        Assert.Equal((counts, counts), (counted.GetRawText(), erased.GetRawText()));
+        Assert.Empty(server.FindImages(1, 2, 3));
         Assert.Equal(404, (await server.ViewAsync("sellers/4/a.png")).Status);
         foreach (var job in erasedJobs) Assert.Equal(404, (await server.SendAsync("GET", job + "/result")).Status);
         Assert.Single(server.Store.Keys, key => key.Contains(".result.", StringComparison.Ordinal));
@@ -52,12 +45,12 @@ public sealed class ErasureTests
         await server.PutAsync("sellers/4/mark.png", 7);
         await server.PutAsync("logo.png", logo);
         await server.PutAsync("card.png", 1);
-        var job = await RunJobAsync(server, "card.png", "sellers/4/mark.png");
+        var job = await server.RunJobAsync("card.png", "sellers/4/mark.png");
 
-        Assert.Equal(200, (await EraseAsync(server, Seller)).Status);
+        await server.EraseAsync();
 
         Assert.Equal(status, (await server.SendAsync("GET", job + "/result")).Status);
-        Assert.Equal(status == 200, FindImages(server, 7).Any());
+        Assert.Equal(status == 200, server.FindImages(7).Any());
     }
 
     [Fact]
@@ -66,10 +59,10 @@ public sealed class ErasureTests
         await using var server = await OriginalsServer.StartAsync();
         await server.PutAsync("sellers/4/a.png", 1);
         await server.PutAsync("sellers/42/a.png", 1);
-        var job = await RunJobAsync(server, "sellers/42/a.png");
+        var job = await server.RunJobAsync("sellers/42/a.png");
         await server.PutAsync("sellers/42/a.png", 2);
 
-        Assert.Equal(200, (await EraseAsync(server, Seller)).Status);
+        await server.EraseAsync();
 
         Assert.Equal(200, (await server.SendAsync("GET", job + "/result")).Status);
     }
@@ -91,38 +84,13 @@ public sealed class ErasureTests
     }
 
     [Fact]
-    public async Task Erase_AfterACrashAtAnyStep_CompletesWhenRepeated()
-    {
-        await using var server = await OriginalsServer.StartAsync();
-        var library = server.Get<OriginalLibraries>().All[0];
-        for (var step = 1; ; step++)
-        {
-            // The garbage of earlier rounds would add steps.
-            Assert.InRange(step, 1, 100);
-            await library.ReleaseGarbageAsync(KeyServer.Tenant);
-            var selection = new { prefix = $"{step}/" };
-            await FillAsync(server, selection.prefix);
-            server.Store.Heal();
-            server.Store.Failure = new(step, Happens: step % 2 == 0, Lasts: true);
-
-            var interrupted = await EraseAsync(server, selection);
-            server.Store.Heal();
-            if (interrupted.Status != 200) Assert.Equal(200, (await EraseAsync(server, selection)).Status);
-
-            Assert.Empty(FindImages(server, 1, 2, 3));
-            Assert.DoesNotContain(server.Store.Keys, key => key.Contains(".result.", StringComparison.Ordinal));
-            if (interrupted.Status == 200) break;
-        }
-    }
-
-    [Fact]
     public async Task Erase_OfAPath_DisablesOnlyItsEarlierUploadUrls()
     {
         await using var server = await OriginalsServer.StartAsync();
         var earlier = await server.SignAsync(new { path = "cafe\u0301/a.png" });
         var other = await server.SignAsync(new { path = "caf\u00E9/a.png.png" });
 
-        await EraseAsync(server, new { path = "caf\u00E9/a.png" });
+        await server.EraseAsync("caf\u00E9/a.png");
         var later = await server.SignAsync(new { path = "caf\u00E9/a.png" });
 
         Assert.Equal("403 upload-url-invalid", (await UploadAsync(server, earlier)).Outcome);
@@ -139,9 +107,9 @@ public sealed class ErasureTests
         var upload = await TusClient.CreateAsync(server, url, image.Length);
         Assert.Equal(204, (await upload.PatchAsync(0, image[..500])).Status);
 
-        var erased = await EraseAsync(server, Seller);
+        var erased = await server.EraseAsync();
 
-        Assert.Equal(1, erased.Json().GetProperty("uploads").GetInt32());
+        Assert.Equal(1, erased.GetProperty("uploads").GetInt32());
         Assert.DoesNotContain(server.Store.Keys, key => server.Store.Bytes(ObjectKey.Parse(key))?.Length == 500);
         Assert.Equal(403, (await upload.PatchAsync(500, image[500..])).Status);
     }
@@ -161,45 +129,32 @@ public sealed class ErasureTests
         var uploading = UploadAsync(server, url);
         await paused.Task;
 
-        var first = await EraseAsync(server, Seller);
+        var first = await server.AskAsync();
         resumed.SetResult();
 
         Assert.Equal((erasure, upload), (first.Status, (await uploading).Status));
-        if (first.Status != 200) Assert.Equal(200, (await EraseAsync(server, Seller)).Status);
-        Assert.Empty(FindImages(server, 1));
+        if (first.Status != 200) await server.EraseAsync(cursor: first.GetCursor());
+        Assert.Empty(server.FindImages(1));
     }
 
-    [Fact]
-    public async Task Erase_WhileAJobIsBeingSubmitted_RejectsTheJob()
+    [Theory]
+    [InlineData("sellers/4/a.png", null)]
+    [InlineData("incoming.png", null)]
+    [InlineData("card.png", "sellers/4/a.png")]
+    public async Task Erase_WhileAJobIsBeingSubmitted_RejectsTheJob(string source, string? mark)
     {
         await using var server = await OriginalsServer.StartAsync();
-        await server.PutAsync("sellers/4/a.png", 1);
+        await server.PutAsync("card.png", 2);
+        await server.PutAsync(mark ?? source, 1);
         server.Store.OnPut = async key =>
         {
-            if (JobObject.Parse(key)?.Part == JobPart.Source) await EraseAsync(server, Seller);
+            if (JobObject.Parse(key)?.Part != JobPart.Source) return;
+            if (source == "incoming.png") await server.MoveAsync(source, "sellers/4/a.png");
+            await server.EraseAsync();
         };
 
-        var job = JsonContent.Create(new { source = "original:///sellers/4/a.png", transform = "width=1" });
-
-        Assert.Equal("404 source-not-found", (await server.SendAsync("POST", "/v1/jobs", job)).Outcome);
-        Assert.Empty(FindImages(server, 1));
-    }
-
-    [Fact]
-    public async Task Erase_WithManyNewerJobs_ContinuesAtTheCursor()
-    {
-        await using var server = await OriginalsServer.StartAsync();
-        await FillAsync(server, "sellers/4/");
-        var later = server.Keys.Server.Parts.Time.GetUtcNow().AddMinutes(1);
-        for (var count = 0; count < JobSearch.ObjectsMax; count++)
-            server.Store.Set(JobKeys.Source(KeyServer.Tenant, Guid.CreateVersion7(later)), [1]);
-
-        var first = await EraseAsync(server, Seller);
-        var cursor = first.Json().GetProperty("next").GetString();
-        var second = await EraseAsync(server, new { prefix = "sellers/4/", cursor });
-
-        Assert.Equal((202, 200), (first.Status, second.Status));
-        Assert.Empty(FindImages(server, 1, 2, 3));
+        Assert.Equal("404 source-not-found", (await server.PostJobAsync(source, mark)).Outcome);
+        Assert.Empty(server.FindImages(1));
     }
 
     [Fact]
@@ -207,15 +162,17 @@ public sealed class ErasureTests
     {
         await using var server = await OriginalsServer.StartAsync();
         await server.PutAsync("a.png", 1);
-        var ticket = await SubmitAsync(server, "a.png");
+        var ticket = await server.SubmitAsync("a.png");
         await server.Keys.Server.ClaimAsync(ticket);
         var erase = $"/v1/jobs/{ticket.Id}:erase";
 
         var running = await server.SendAsync("POST", erase);
         await server.Keys.Server.EndAsync(ticket);
-        var (ended, repeated) = (await server.SendAsync("POST", erase), await server.SendAsync("POST", erase));
+        await Wait.UntilAsync(
+            () => server.Store.Bytes(JobKeys.Record(KeyServer.Tenant, ticket.Id)) is null, "the job is erased");
+        await Wait.UntilAsync(async () => (await server.SendAsync("POST", erase)).Status == 200, "it is complete");
 
-        Assert.Equal((202, 200, 200), (running.Status, ended.Status, repeated.Status));
+        Assert.Equal((202, 200), (running.Status, (await server.SendAsync("POST", erase)).Status));
         Assert.Equal(404, (await server.SendAsync("GET", $"/v1/jobs/{ticket.Id}")).Status);
         var parts = server.Store.Keys.Select(key => JobObject.Parse(ObjectKey.Parse(key))?.Part).OfType<JobPart>();
         Assert.Equal([JobPart.Claim, JobPart.Outcome], parts);
@@ -223,95 +180,55 @@ public sealed class ErasureTests
     }
 
     [Fact]
-    public async Task Erase_InARegion_WaitsForTheCacheOfEveryEdge()
+    public async Task Erase_OfAWatermark_RemovesOnlyTheCachedImagesThatShowIt()
     {
         using var folder = new TemporaryDirectory();
-        var (store, purges) = (new MemoryObjectStore(), new MemoryPurgeFeed { CutOff = ["b"] });
-        await using var a = await StartEdgeAsync("a");
-        await using var b = await StartEdgeAsync("b");
-        await a.PutAsync("sellers/4/a.png", 1);
-        Assert.Equal(1, (await b.ViewAsync("sellers/4/a.png")).Version);
-        await Wait.UntilAsync(() => store.Keys.Any(IsSharedEntry), "the result is in the shared cache");
-
-        var cutOff = await EraseAsync(a, Seller);
-        Assert.Equal(202, cutOff.Status);
-        Assert.NotEmpty(b.Get<ImageCache>().GetTenants());
-        purges.CutOff = [];
-        await Wait.UntilAsync(async () => (await EraseAsync(a, Seller)).Status == 200, "the erasure is complete");
-
-        Assert.Empty(b.Get<ImageCache>().GetTenants());
-        Assert.DoesNotContain(store.Keys, IsSharedEntry);
-
-        static bool IsSharedEntry(string key) => key.StartsWith("pictures/", StringComparison.Ordinal);
-
-        Task<OriginalsServer> StartEdgeAsync(string name)
+        await using var server = await OriginalsServer.StartAsync(
+            null, null, ("Pictures:Cache:Folder", folder["cache"]), ("Pictures:Cache:FreeBytesMin", "0"),
+            ("Pictures:Cache:SharedKeep", "1.00:00:00"));
+        await server.PutAsync("card.png", 1);
+        string[] marks = [Seller + "replaced.png", "moved.png", "logo.png"];
+        foreach (var (index, mark) in marks.Index())
         {
-            var feed = OriginalsServer.CreateFeed();
-            feed.LiveEdges = 2;
-            return OriginalsServer.StartAsync(
-                feed,
-                services => services.AddSingleton<IObjectStore>(store).AddSingleton<IPurgeFeed>(purges)
-                    .AddSingleton<IOriginalsFeed>(new Management(purges))
-                    .AddSingleton(new IdentityReader(name, IdentityRole.Edge)),
-                ("Pictures:Cache:Folder", folder[name]), ("Pictures:Cache:SharedKeep", "1.00:00:00"),
-                ("Pictures:Cache:FreeBytesMin", "0"), ("Identity:Pause", "00:00:00.100"));
+            await server.PutAsync(mark, 7 + index);
+            Assert.Equal(200, (await server.ViewCardAsync("card.png", mark)).Status);
         }
+        await server.PutAsync(marks[0], 2);
+        await server.SendAsync("POST", "/v1/originals:empty-trash", JsonContent.Create(new { prefix = Seller }));
+        await server.MoveAsync(marks[1], Seller + "moved.png");
+        await server.Get<OriginalLibraries>().All[0].ReleaseGarbageAsync(KeyServer.Tenant);
+        await server.Get<ImageCache>().FlushAsync();
+        await Wait.UntilAsync(() => FindCards().Count == 6, "the disk and the shared cache have the cards");
+
+        await server.EraseAsync();
+
+        Assert.Equal(["9", "9"], FindCards());
+
+        List<string> FindCards() =>
+        [
+            .. Directory.EnumerateFiles(folder["cache"], "*", SearchOption.AllDirectories).Select(File.ReadAllBytes)
+                .Concat(server.Store.Keys.Select(key => server.Store.Bytes(ObjectKey.Parse(key)) ?? []))
+                .Select(bytes => Encoding.Latin1.GetString(bytes).Split("\"watermark\":"))
+                .Where(parts => parts.Length == 2).Select(parts => parts[1][..1]),
+        ];
     }
 
-    // Image 1 is in the trash, 2 has a job, and 3 had a job before it was moved into the folder.
-    private static async Task<string[]> FillAsync(OriginalsServer server, string folder)
+    [Fact]
+    public async Task Erase_KeepsTheGarbageOfOtherFilesForARunningBackup()
     {
-        await server.PutAsync(folder + "a.png", 1);
-        await server.PutAsync(folder + "a.png", 2);
-        await server.PutAsync("incoming.png", 3);
-        string[] jobs = [await RunJobAsync(server, folder + "a.png"), await RunJobAsync(server, "incoming.png")];
-        var move = JsonContent.Create(new { source = "original:///incoming.png", path = folder + "b/c.png" });
-        Assert.Equal(201, (await server.SendAsync("POST", "/v1/originals:move", move)).Status);
-        Assert.Equal(6, FindImages(server, 1, 2, 3).Count());
-        return jobs;
-    }
+        await using var server = await OriginalsServer.StartAsync();
+        await server.FillAsync();
+        await server.PutAsync("old.png", 5);
+        await server.MoveAsync("old.png", "new.png");
+        await server.PutAsync(Seller + "gone.png", 6);
+        await server.MoveAsync(Seller + "gone.png", "kept.png");
 
-    private static async Task<string> RunJobAsync(OriginalsServer server, string path, string? mark = null)
-    {
-        var ticket = await SubmitAsync(server, path, mark);
-        await server.Keys.Server.ClaimAsync(ticket);
-        await server.Keys.Server.EndAsync(ticket);
-        return $"/v1/jobs/{ticket.Id}";
-    }
+        await server.EraseAsync();
 
-    private static async Task<Ticket> SubmitAsync(OriginalsServer server, string path, string? mark = null)
-    {
-        var (source, transform) = ("original:///" + path, "width=1&format=webp");
-        var job = mark is null
-            ? JsonContent.Create(new { source, transform })
-            : JsonContent.Create(
-                new { source, transform = transform + "&watermark=upload", watermarkSource = "original:///" + mark });
-        Assert.Equal("202", (await server.SendAsync("POST", "/v1/jobs", job)).Outcome);
-        return await server.Keys.Server.Queue.TakeAsync();
+        Assert.Empty(server.FindImages(1, 2, 3));
+        Assert.Equal((2, 1), (server.FindImages(5).Count(), server.FindImages(6).Count()));
     }
-
-    private static Task<ImageReply> EraseAsync(OriginalsServer server, object request) =>
-        server.SendAsync("POST", "/v1/originals:erase", JsonContent.Create(request));
 
     private static Task<ImageReply> UploadAsync(OriginalsServer server, string url) =>
         server.SendAnonymouslyAsync("PUT", url, OriginalsServer.Image(1));
-
-    private static IEnumerable<string> FindImages(OriginalsServer server, params int[] widths) =>
-        from key in server.Store.Keys
-        let bytes = server.Store.Bytes(ObjectKey.Parse(key)) ?? []
-        where widths.Any(width => bytes.SequenceEqual(FakeImages.Png(width, bytes: 200)))
-        select key;
-
-    private sealed class Management(MemoryPurgeFeed feed) : IOriginalsFeed
-    {
-        public ValueTask<int> PurgeAsync(
-            IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken)
-        {
-            foreach (var purge in purges) feed.Add(PurgeScope.Create(purge.Tenant, purge.Source, purge.Tag));
-            return new(purges.Count);
-        }
-
-        public ValueTask<bool> IsErasedAsync(
-            IdentityReader reader, string tenant, CancellationToken cancellationToken) => new(false);
-    }
 }

@@ -15,7 +15,7 @@ public sealed class WorkerStoreTests
             new JobServerParts { Services = services => services.AddSingleton<WorkerStoreCheck>(() => stores) });
 
         await (await server.SubmitAsync()).ProblemAsync(503, "store-unavailable");
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
 
         stores = WorkerStores.SomeDiffer;
         Assert.Equal(System.Net.HttpStatusCode.Accepted, (await server.SubmitAsync()).StatusCode);

@@ -325,7 +325,7 @@ public sealed class JobEndpointTests
 
         await (await server.SendAsync(HttpMethod.Post, "/v1/uploads", form)).ProblemAsync(400, "bad-job");
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Fact]

@@ -88,10 +88,10 @@ public sealed class SharedSweepTests
         await using (var server = await JobServer.StartAsync(parts))
         {
             await server.App.Services.GetRequiredService<JobSweep>().SweepAsync(Cancel);
-            Assert.Single(parts.Store.Keys);
+            Assert.Single(parts.StoredKeys);
         }
 
-        Assert.Empty(parts.Store.Keys);
+        Assert.Empty(parts.StoredKeys);
     }
 
     private static async Task<CountingEdge[]> StartEdgesAsync(JobServer server)

@@ -44,7 +44,7 @@ public sealed class SubmitTests
         var response = await server.SubmitAsync(query);
 
         await response.ProblemAsync(status, code);
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Theory]
@@ -123,7 +123,7 @@ public sealed class SubmitTests
         await (await server.SubmitAsync(content: FakeImages.Body(FakeImages.Png(30_000, 30_000))))
             .ProblemAsync(422, "too-many-pixels");
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
         Assert.True(server.Queue.IsEmpty);
     }
 
@@ -196,7 +196,7 @@ public sealed class SubmitTests
 
         var problem = await response.ProblemAsync(400, code);
         Assert.True(problem.TryGetProperty("allowed", out _));
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Fact]
@@ -304,7 +304,7 @@ public sealed class SubmitTests
         var detail = (await response.ProblemAsync(503, "queue-full")).GetProperty("detail").GetString()!;
         Assert.Equal(alarm is not null, detail.Contains("memory alarm", StringComparison.Ordinal));
         Assert.NotNull(response.Headers.RetryAfter);
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Fact]
@@ -317,7 +317,7 @@ public sealed class SubmitTests
         var response = await server.SubmitAsync();
 
         await response.ProblemAsync(503, "queue-unavailable");
-        Assert.EndsWith(".claim", Assert.Single(server.Store.Keys), StringComparison.Ordinal);
+        Assert.EndsWith(".claim", Assert.Single(server.Parts.StoredKeys), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -342,7 +342,7 @@ public sealed class SubmitTests
 
         await (await server.SubmitAsync()).ProblemAsync(422, "quarantined");
 
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     private static async Task<string> UploadAsync(JobServer server)

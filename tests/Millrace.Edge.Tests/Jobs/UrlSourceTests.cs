@@ -46,7 +46,7 @@ public sealed class UrlSourceTests
         using var response = await SubmitAsync(server, origin);
 
         await response.ProblemAsync(status, code);
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Theory]
@@ -189,7 +189,7 @@ public sealed class UrlSourceTests
         using var response = await SubmitAsync(server, origin);
 
         await response.ProblemAsync(502, "source-failed");
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Fact]

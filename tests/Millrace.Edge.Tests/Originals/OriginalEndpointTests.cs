@@ -198,6 +198,7 @@ public sealed class OriginalEndpointTests
         management.Erased.Add("erased");
 
         await server.Get<OriginalSweepService>().RunOnceAsync(cancel);
+        await server.Keys.Server.RunTasksAsync();
 
         Assert.Equal(
             tenants[1..],

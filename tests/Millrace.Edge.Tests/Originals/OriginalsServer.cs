@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
+using Millrace.Edge.Tests.Delivery;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
 
@@ -88,6 +89,11 @@ internal sealed class MemoryOriginalsFeed : IOriginalsFeed
 
     public HashSet<string> Erased { get; } = [];
 
+    public IReadOnlyList<string> Edges { get; set; } = [];
+
+    /// <summary>The feed that receives the purges, or null.</summary>
+    public MemoryPurgeFeed? Feed { get; init; }
+
     /// <summary>Purges wait for this task.</summary>
     public Task Available { get; init; } = Task.CompletedTask;
 
@@ -98,12 +104,22 @@ internal sealed class MemoryOriginalsFeed : IOriginalsFeed
         IdentityReader reader, IReadOnlyList<OriginalPurge> purges, CancellationToken cancellationToken)
     {
         await Available.WaitAsync(cancellationToken);
-        foreach (var purge in purges.Take(AcceptedMax)) Purges.Enqueue(purge);
+        foreach (var purge in purges.Take(AcceptedMax))
+        {
+            Purges.Enqueue(purge);
+            Feed?.Add(purge.ToScope());
+        }
         return Math.Min(purges.Count, AcceptedMax);
     }
 
     public ValueTask<bool> IsErasedAsync(IdentityReader reader, string tenant, CancellationToken cancellationToken) =>
         new(Erased.Contains(tenant));
+
+    public ValueTask<IReadOnlyList<string>> ListErasedAsync(
+        IdentityReader reader, CancellationToken cancellationToken) => new([.. Erased]);
+
+    public ValueTask<IReadOnlyList<string>> ListEdgesAsync(
+        IdentityReader reader, CancellationToken cancellationToken) => new(Edges);
 }
 
 internal static class ImageReplyJson

@@ -25,13 +25,13 @@ public sealed class TusCleanupTests
         var complete = await CreateAsync(server, await server.SignAsync(new { path = "b" }), 200);
         await complete.PatchAsync(0, FakeImages.Png());
 
-        await server.Get<OriginalSweepService>().RunOnceAsync(None);
+        await server.Keys.Server.RunTasksAsync();
         Assert.Equal(3, ListKeys(server.Store).Count);
-        server.Keys.Server.Parts.Time.Shift(UnfinishedUploads.Lifetime);
+        server.Keys.Server.Parts.Time.Shift(UploadId.Lifetime);
 
         foreach (var upload in (TusClient[])[replaced, terminated, abandoned, complete])
             Assert.Equal(404, (await upload.SendAsync("HEAD")).Status);
-        await server.Get<OriginalSweepService>().RunOnceAsync(None);
+        await server.Keys.Server.RunTasksAsync();
         Assert.Empty(ListKeys(server.Store));
     }
 
@@ -60,6 +60,7 @@ public sealed class TusCleanupTests
         foreach (var tenant in (string[])["erased", "unknown"]) await StoreAsync(uploads, tenant, "a");
 
         await server.Get<OriginalSweepService>().RunOnceAsync(None);
+        await server.Keys.Server.RunTasksAsync();
 
         Assert.Equal(["unknown", "unknown"], ListKeys(server.Store).Select(key => key.Split('/')[1]));
     }
@@ -68,7 +69,7 @@ public sealed class TusCleanupTests
     public async Task DeleteByPath_AfterACrashOrDuringAWrite_LeavesNoBytes()
     {
         var store = new MemoryObjectStore();
-        var uploads = new UnfinishedUploads(store, TimeProvider.System);
+        var uploads = new UnfinishedUploads(store);
         await StoreAsync(uploads, "shop", "kept");
         var kept = ListKeys(store);
         var id = await StoreAsync(uploads, "shop", "erased");
@@ -86,9 +87,10 @@ public sealed class TusCleanupTests
 
     private static async Task<UploadId> StoreAsync(UnfinishedUploads uploads, string tenant, string path)
     {
-        var id = await uploads.CreateAsync(tenant, OriginalRequest.Hash(path), 200, new(path, ""), null);
-        Assert.True(await uploads.AppendAsync(tenant, id!, 0, new byte[10]));
-        return id!;
+        var id = UploadId.Create(TimeProvider.System.GetUtcNow(), OriginalRequest.Hash(path), 200);
+        Assert.True(await uploads.TryCreateAsync(tenant, id, new(path, ""), null));
+        Assert.True(await uploads.AppendAsync(tenant, id, 0, new byte[10]));
+        return id;
     }
 
     private static async Task<TusClient> BeginAsync(OriginalsServer server, string url)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
+using Millrace.Edge.Tasks;
 using Millrace.Edge.UploadEvents;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Info;
@@ -88,7 +89,7 @@ internal sealed class EventServer(JobServer server) : IAsyncDisposable
         {
             await WorkAsync(fails);
             server.Parts.Time.Shift(TimeSpan.FromSeconds(11));
-            await server.App.Services.GetRequiredService<PendingUploadService>().ScanAsync(Cancel);
+            await server.App.Services.GetRequiredService<TaskRunner>().ScanAsync(Cancel);
             return !GetKeys(PendingUploads.Prefix).Any();
         },
         "no upload is pending");
@@ -97,7 +98,7 @@ internal sealed class EventServer(JobServer server) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => server.DisposeAsync();
 
-    private static Task<ConversionOutcome> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken)
+    public static Task<ConversionOutcome> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken)
     {
         if (request.Operation == KernelOperation.Convert) return VersionEcho.ConvertAsync(request, cancellationToken);
         var metadata = new ImageMetadata { Thumbhash = request.Info.Parts == InfoParts.Thumbhash ? [1, 2, 3] : null };

@@ -106,6 +106,33 @@ public sealed class PurgeEndpointsTests : IAsyncLifetime
 
         Assert.True(await feed.IsErasedAsync(Edge, tenant, Cancel));
         Assert.False(await feed.IsErasedAsync(Edge, "unknown", Cancel));
+        Assert.Equal([tenant], await feed.ListErasedAsync(Edge, Cancel));
+    }
+
+    [Fact]
+    public async Task OriginalPurge_WithoutASource_IsAcceptedOnlyForAWatermark()
+    {
+        using var feed = Connect();
+        var watermark = WatermarkTags.ForPath("sellers/4/");
+
+        await feed.PurgeAsync(Edge, [Outdated with { Source = "", Tag = watermark }], Cancel);
+        await Assert.ThrowsAsync<IdentityFeedException>(
+            () => feed.PurgeAsync(Edge, [Outdated with { Source = "" }], Cancel).AsTask());
+
+        Assert.Equal($"{PurgeScope.Create("shop", null, watermark)}", $"{Assert.Single(await ReadFeedAsync()).Scope}");
+    }
+
+    [Fact]
+    public async Task ListEdges_NamesTheRunningEdges()
+    {
+        using var feed = Connect();
+        IdentityReader[] readers =
+        [
+            Edge, new("sender", IdentityRole.Sender), Edge with { Id = "b" }, Edge with { Id = "b", IsLeaving = true },
+        ];
+        foreach (var reader in readers) await feed.GetChangesAsync(reader, 0, TimeSpan.Zero, Cancel);
+
+        Assert.Equal([Edge.Id], await feed.ListEdgesAsync(Edge, Cancel));
     }
 
     private async Task<IReadOnlyList<CachePurge>> ReadFeedAsync()

@@ -35,6 +35,7 @@ internal static class MetricsPage
         ["millrace.queue.refused"] = ["lane"],
         ["millrace.queue.released"] = ["lane"],
         ["millrace.storage.duration"] = ["operation", "outcome"],
+        ["millrace.tasks.due"] = ["kind"],
         ["millrace.webhooks.try.duration"] = ["result"],
         ["millrace.worker.routes"] = ["route", "reason"],
         ["millrace.worker.conversion.duration"] = ["source", "result", "outcome"],

@@ -132,7 +132,9 @@ public static class JobKeys
 
     /// <summary>Returns the object key of the entry for a tenant's idempotency key.</summary>
     public static ObjectKey IdempotencyEntry(string tenant, string key) =>
-        ObjectKey.Parse($"{Idempotency}{EncodeTenant(tenant)}/{Sha256(key)}");
+        ObjectKey.Parse(GetIdempotencyPrefix(tenant) + Sha256(key));
+
+    public static string GetIdempotencyPrefix(string tenant) => $"{Idempotency}{EncodeTenant(tenant)}/";
 
     /// <summary>Returns the key of an abandoned job's entry.</summary>
     public static ObjectKey DeadJob(Guid id) => ObjectKey.Parse(Dead + EncodeId(id));

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Identity;
+using Millrace.Core.Purges;
 using Millrace.Primitives;
 
 namespace Millrace.Core.Originals;
@@ -25,11 +26,26 @@ public interface IOriginalsFeed
     /// may only be missing because the database was restored from a backup.
     /// </summary>
     ValueTask<bool> IsErasedAsync(IdentityReader reader, string tenant, CancellationToken cancellationToken);
+
+    /// <summary>Returns the tenants that were erased last, up to <see cref="OriginalsProtocol.NamesMax"/>.</summary>
+    ValueTask<IReadOnlyList<string>> ListErasedAsync(IdentityReader reader, CancellationToken cancellationToken);
+
+    /// <summary>Returns the <see cref="IdentityReader.Id"/> of each live edge in the reader's region.</summary>
+    ValueTask<IReadOnlyList<string>> ListEdgesAsync(IdentityReader reader, CancellationToken cancellationToken);
 }
 
-/// <summary>Selects the cached images of one version of an original.</summary>
-/// <param name="Tag">The cache tag of the outdated version.</param>
-public sealed record OriginalPurge(string Tenant, string Source, string Tag);
+/// <summary>Selects cached images that were converted from an original, or that show one as a watermark.</summary>
+/// <param name="Source">The source of the original. Empty if the tag is one of <see cref="WatermarkTags"/>.</param>
+/// <param name="Tag">The cache tag of one version, or empty for all versions.</param>
+public sealed record OriginalPurge(string Tenant, string Source, string Tag)
+{
+    /// <summary>Returns whether the purge selects nothing but images of originals.</summary>
+    public bool IsValid() => IdentityNames.IsValid(Tenant)
+        && (Source.Length == 0 ? WatermarkTags.Includes(Tag) : OriginalPath.FromSource(Source) is not null);
+
+    public PurgeScope ToScope() =>
+        PurgeScope.Create(Tenant, Source.Length == 0 ? null : Source, Tag.Length == 0 ? null : Tag);
+}
 
 /// <summary>
 /// The HTTP protocol of <see cref="IOriginalsFeed"/>. The credential and the reader's parameters are those of
@@ -46,12 +62,21 @@ public static class OriginalsProtocol
     /// <summary>The path for <c>GET</c>, with a tenant. The response is <c>true</c> or <c>false</c>.</summary>
     public const string ErasedPath = "/feed/v1/erased";
 
+    /// <summary>The path for <c>GET</c>. The response is a JSON array of tenants.</summary>
+    public const string ErasedTenantsPath = "/feed/v1/erased-tenants";
+
+    /// <summary>The path for <c>GET</c>. The response is a JSON array of reader IDs.</summary>
+    public const string EdgesPath = "/feed/v1/edges";
+
     public const string Tenant = "tenant";
     public const string Source = "source";
     public const string Tag = "tag";
 
     /// <summary>The maximum number of purges in a request.</summary>
     public const int PurgesMax = 500;
+
+    /// <summary>The maximum number of tenants or edges in a response.</summary>
+    public const int NamesMax = 1_000;
 
     // Management accepts 256 KiB, and JSON needs up to six bytes for a character.
     private const int BodyCharactersMax = 40_000;
@@ -89,6 +114,23 @@ public static class OriginalsProtocol
     /// <summary>Returns true only if a response is exactly <c>true</c>.</summary>
     public static bool Read(ReadOnlySpan<byte> text) => text.SequenceEqual("true"u8);
 
+    public static byte[] WriteNames(IReadOnlyList<string> names) =>
+        JsonSerializer.SerializeToUtf8Bytes([.. names], OriginalPurgeJson.Default.StringArray);
+
+    public static Result<string[], string> ReadNames(ReadOnlySpan<byte> text)
+    {
+        const string invalid = "The response is not a list of names.";
+        try
+        {
+            var names = JsonSerializer.Deserialize(text, OriginalPurgeJson.Default.StringArray);
+            return names?.All(IdentityNames.IsValid) == true ? names : invalid;
+        }
+        catch (JsonException)
+        {
+            return invalid;
+        }
+    }
+
     private static string Pair(string name, string value) => $"&{name}={Uri.EscapeDataString(value)}";
 }
 
@@ -96,4 +138,5 @@ public static class OriginalsProtocol
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(OriginalPurge[]))]
+[JsonSerializable(typeof(string[]))]
 internal sealed partial class OriginalPurgeJson : JsonSerializerContext;

@@ -17,7 +17,8 @@ public static class PurgeHashes
 
     public static ulong HashSource(string tenant, string source) => Hash("source", tenant, source);
 
-    public static ulong HashTag(string tenant, string tag) => Hash("tag", tenant, tag);
+    public static ulong HashTag(string tenant, string tag) =>
+        tag == WatermarkTags.Unknown ? WatermarkTags.UnknownHash : Hash("tag", tenant, tag);
 
     /// <summary>
     /// Maps the spellings of a source URL to one string. Different sources can have the same result, which only makes

@@ -119,7 +119,20 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
             OriginalsProtocol.BuildErasedUrl(reader, tenant), TimeSpan.Zero,
             text => OriginalsProtocol.Read(text), cancellationToken);
 
+    public async ValueTask<IReadOnlyList<string>> ListErasedAsync(
+        IdentityReader reader, CancellationToken cancellationToken) =>
+        await GetNamesAsync(OriginalsProtocol.ErasedTenantsPath, reader, cancellationToken);
+
+    public async ValueTask<IReadOnlyList<string>> ListEdgesAsync(
+        IdentityReader reader, CancellationToken cancellationToken) =>
+        await GetNamesAsync(OriginalsProtocol.EdgesPath, reader, cancellationToken);
+
     public void Dispose() => _http.Dispose();
+
+    private Task<string[]> GetNamesAsync(string path, IdentityReader reader, CancellationToken cancellationToken) =>
+        GetAsync(
+            path + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero, text => OriginalsProtocol.ReadNames(text),
+            cancellationToken);
 
     private Task<T> GetAsync<T>(
         string path, TimeSpan wait, Func<byte[], Result<T, string>> read, CancellationToken cancellationToken)

@@ -1,80 +1,112 @@
-using System.ComponentModel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Millrace.Core.Jobs;
-using Millrace.Core.Originals;
+using Millrace.Core.Identity;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Regions;
 using Millrace.Edge.Jobs;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Erasure;
 
-/// <summary>Handles <c>POST /v1/originals:erase</c> and <c>POST /v1/jobs/{id}:erase</c>.</summary>
-internal sealed partial class EraseEndpoint(Erasers erasers, ILogger<EraseEndpoint> log)
+/// <summary>Handles the requests that start the erasure of originals or of a job, or ask for its result.</summary>
+internal sealed partial class EraseEndpoint(
+    ErasureRequests requests, ErasureRecords records, RegionErasureClient remote, IRegionDirectory regions,
+    OriginalLibraries libraries, JobEraser jobs, TimeProvider time, ILogger<EraseEndpoint> log)
 {
     private const string RetryAfterSeconds = "2";
 
+    private static readonly Problem TooMany = new(
+        ProblemKinds.RequestsFull, $"The tenant has {ErasureRequests.OpenMax} unfinished erasures. Retry later.")
+    {
+        RetryAfter = TimeSpan.FromSeconds(10),
+    };
+
     public async Task<ApiResponse> EraseOriginalsAsync(ApiRequest call, EraseOriginalsRequest request)
     {
-        var selected = request.Path ?? request.Prefix!;
-        var run = new ErasureRun(erasers, call.Caller, new(selected), call.RequestAborted);
-        if (request.DryRun) return Respond(call, await run.CountAsync(request.Cursor));
-        var result = await run.EraseAsync(request.Cursor);
-        LogErasure(call.Tenant, selected, result.Complete ? "complete" : "in progress", call.Caller.Key ?? "none");
-        return Respond(call, result);
+        var id = ErasureId.ForOriginals(call.Tenant, request, Guid.CreateVersion7(time.GetUtcNow()));
+        if (request.Cursor is null)
+        {
+            // Another region may have begun its part of an erasure that is still waiting here.
+            if (regions.Others is [])
+                id = id with { Task = await requests.FindUnstartedAsync(id, call.RequestAborted) ?? id.Task };
+            if (!await TryAcceptAsync(call, request, id, skipsSharedStore: false)) return TooMany;
+        }
+        else if (id.HasExpired(time.GetUtcNow()) || await records.FindAsync(id, call.RequestAborted) is null)
+        {
+            return EraseOriginalsRequest.UnknownCursor;
+        }
+
+        // Every request is forwarded, because a region can have been unreachable until now.
+        var forwarded = new EraseInRegionRequest
+        {
+            Path = request.Path,
+            Prefix = request.Prefix,
+            DryRun = request.DryRun,
+            Cursor = id.Cursor,
+            CountsSharedStore = request.DryRun && libraries.All.Count > 1,
+        };
+        var authorization = call.Http.Headers.Authorization.ToString();
+        var parts = await Task.WhenAll(regions.Others
+            .Select(region => remote.SendAsync(region, forwarded, authorization, call.RequestAborted))
+            .Append(requests.WaitAsync(id, call.RequestAborted)));
+        var unfinished = Array.Find(parts, part => !part.Complete);
+        return Respond(call, id, unfinished ?? parts.Aggregate((sum, part) => sum.Add(part)));
     }
 
+    public async Task<ApiResponse> EraseInRegionAsync(ApiRequest call, EraseInRegionRequest request)
+    {
+        var id = ErasureId.ForOriginals(call.Tenant, request, Guid.Empty);
+        if (id.HasExpired(time.GetUtcNow())) return EraseOriginalsRequest.UnknownCursor;
+        if (!await TryAcceptAsync(call, request, id, request.DryRun && request.CountsSharedStore)) return TooMany;
+        var part = await requests.WaitAsync(id, call.RequestAborted);
+        return ApiResponse.Json(new RegionErasureDto(regions.OwnName, part));
+    }
+
+    // The job's ID is also that of its erasure, so a repeated request asks for the result.
     public async Task<ApiResponse> EraseJobAsync(ApiRequest call)
     {
-        if (!Guid.TryParseExact(call.GetRouteValue("id"), "D", out var id))
+        if (!Guid.TryParseExact(call.GetRouteValue("id"), "D", out var job))
             return Problem.Create(ProblemKinds.JobNotFound);
-        var erasure = await erasers.Jobs.EraseAsync(call.Tenant, id, call.RequestAborted);
-        if (erasure == JobErasure.Unknown) return Problem.Create(ProblemKinds.JobNotFound);
-        if (erasure == JobErasure.Running)
-            return Respond(call, ErasureDto.Nothing with { WaitingFor = ErasureRun.RunningJob });
-        if (!await erasers.Store.TryScrubAsync(call.RequestAborted))
-            return Respond(call, ErasureDto.Nothing with { WaitingFor = ErasureRun.Backup });
-        return Respond(call, ErasureDto.Nothing with { Jobs = 1, Complete = true });
+        var id = ErasureId.ForJob(call.Tenant, job);
+        var isKnown = await records.FindAsync(id, call.RequestAborted) is not null;
+        if (!isKnown && !await jobs.ExistsAsync(call.Tenant, job, call.RequestAborted))
+            return Problem.Create(ProblemKinds.JobNotFound);
+        var erasure = new ErasureState
+        {
+            Id = id,
+            SkipsSharedStore = true,
+            Jobs = [job],
+            Counts = ErasureDto.Nothing with { Jobs = 1 },
+        };
+        if (!await requests.TryAcceptAsync(erasure, call.RequestAborted)) return TooMany;
+        return Respond(call, id, await requests.WaitAsync(id, call.RequestAborted));
     }
 
-    private static ApiResponse Respond(ApiRequest call, ErasureDto result)
+    private async Task<bool> TryAcceptAsync(
+        ApiRequest call, EraseOriginalsRequest request, ErasureId id, bool skipsSharedStore)
     {
-        if (result.WaitingFor is not null) call.Context.Response.Headers.RetryAfter = RetryAfterSeconds;
-        var status = result.Complete ? StatusCodes.Status200OK : StatusCodes.Status202Accepted;
-        return ApiResponse.Json(result, status: status);
+        var erasure = new ErasureState
+        {
+            Id = id,
+            Selected = request.Path ?? request.Prefix,
+            IsDryRun = request.DryRun,
+            SkipsSharedStore = skipsSharedStore || !await libraries.UsesSharedAsync(call.Caller, call.RequestAborted),
+        };
+        var isNew = await records.FindAsync(id, call.RequestAborted) is null;
+        if (!await requests.TryAcceptAsync(erasure, call.RequestAborted)) return false;
+        if (isNew && !request.DryRun) LogAccepted(id.Cursor, erasure.Selected!, call.Tenant, call.Caller.Key ?? "none");
+        return true;
     }
 
-    [LoggerMessage(3186, LogLevel.Information, "Tenant {Tenant}'s erasure of '{Selected}' is {State} (API key {Key})")]
-    private partial void LogErasure(string tenant, string selected, string state, string key);
-}
-
-internal sealed record EraseOriginalsRequest : ActionRequest
-{
-    [Description("The path of the only original to erase.")] public string? Path { get; init; }
-
-    [Description("The folder to erase, instead of a path. It must end in a slash.")]
-    public string? Prefix { get; init; }
-
-    [Description("Whether to count what would be erased, and change nothing.")] public bool DryRun { get; init; }
-
-    [Description("The value of 'next' in the previous response.")] public string? Cursor { get; init; }
-
-    protected override Problem? Check()
+    private static ApiResponse Respond(ApiRequest call, ErasureId id, ErasureDto result)
     {
-        if (Cursor is not null && JobKeys.ParseId(Cursor) is null)
-            return Reject("cursor", "the value of 'next' from a previous response");
-        if (Path is null) return CheckPrefix();
-        if (Prefix is not null) return Reject("prefix", "either a path or a prefix");
-        return OriginalPath.Check(Path) is null ? null : Reject("path", "a path, such as sellers/42/a.jpg");
+        if (result.Complete) return ApiResponse.Json(result);
+        call.Context.Response.Headers.RetryAfter = RetryAfterSeconds;
+        return ApiResponse.Json(result with { Next = id.Cursor }, status: StatusCodes.Status202Accepted);
     }
 
-    private Problem? CheckPrefix()
-    {
-        var isFolder = Prefix is [.. var folder, '/'] && OriginalPath.Check(folder) is null;
-        if (isFolder) return null;
-        return Reject("prefix", "a folder such as sellers/42/, which ends in a slash but starts without one");
-    }
-
-    private static Problem Reject(string parameter, string allowed) =>
-        Problem.Create(ProblemKinds.BadParameter) with { Parameter = parameter, Allowed = allowed };
+    [LoggerMessage(3186, LogLevel.Information,
+        "Accepted the erasure {Erasure} of '{Selected}' for tenant {Tenant} (API key {Key})")]
+    private partial void LogAccepted(string erasure, string selected, string tenant, string key);
 }

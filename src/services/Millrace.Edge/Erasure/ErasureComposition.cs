@@ -5,6 +5,7 @@ using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Callers;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Jobs;
+using Millrace.Edge.Tasks;
 
 namespace Millrace.Edge.Erasure;
 
@@ -14,7 +15,7 @@ public static class ErasureComposition
     private static Response[] Responses =>
     [
         new(200, "The erasure is complete.", typeof(ErasureDto)),
-        new(202, "The erasure is not complete yet. Repeat the request.", typeof(ErasureDto)),
+        new(202, "The erasure is not complete yet, and continues by itself.", typeof(ErasureDto)),
     ];
 
     private static Operation EraseOriginals => new(
@@ -22,6 +23,14 @@ public static class ErasureComposition
         Responses)
     {
         Problems = [ProblemKinds.BadRequest, ProblemKinds.BadParameter, ProblemKinds.StoreUnavailable],
+    };
+
+    private static Operation EraseInRegion => new(
+        "eraseOriginalsInRegion", "Start one region's part of an erasure, or ask for its result",
+        new Response(200, "The state of the region's part.", typeof(RegionErasureDto)))
+    {
+        Description = "Edges forward each request of eraseOriginals to this operation in the other regions.",
+        Problems = EraseOriginals.Problems,
     };
 
     private static Operation EraseJob => new("eraseJob", "Permanently remove a job with its images", Responses)
@@ -33,8 +42,11 @@ public static class ErasureComposition
     /// <summary>Registers the services. Requires <c>AddEdgeOriginals</c>.</summary>
     public static IServiceCollection AddEdgeErasure(this IServiceCollection services)
     {
-        services.AddSingleton<CacheEraser>().AddSingleton<PurgeReceipts>();
-        services.AddSingleton<Erasers>().AddSingleton<EraseEndpoint>();
+        services.AddSingleton<CacheEraser>().AddSingleton<PurgeReceipts>().AddSingleton<UpgradeMark>();
+        services.AddSingleton<ErasureRecords>().AddSingleton<ErasureRequests>().AddSingleton<RegionErasureClient>();
+        services.AddSingleton<FileStage>().AddSingleton<SearchStage>().AddSingleton<JobFiles>();
+        services.AddSingleton<ITaskHandler, ErasureHandler>().AddSingleton<ITaskHandler, TenantEraser>();
+        services.AddSingleton<ITaskHandler, Takeover>().AddSingleton<EraseEndpoint>();
         return services.AddHostedService(provider => provider.GetRequiredService<PurgeReceipts>());
     }
 
@@ -42,11 +54,13 @@ public static class ErasureComposition
     internal static void Map(IEndpointRouteBuilder routes, IServiceProvider services)
     {
         if (services.GetService<EraseEndpoint>() is not { } erase) return;
-        new ApiRoutes(routes, ApiCall.Originals)
-            .Post<EraseOriginalsRequest>("/v1/originals:erase", EraseOriginals, erase.EraseOriginalsAsync)
-            .Requires(KeyScopes.OriginalsDelete);
+        var api = new ApiRoutes(routes, ApiCall.Originals);
+        api.Post<EraseOriginalsRequest>("/v1/originals:erase", EraseOriginals, erase.EraseOriginalsAsync)
+            .RequiresInAnyRegion(KeyScopes.OriginalsDelete);
+        api.Post<EraseInRegionRequest>(RegionErasureClient.Path, EraseInRegion, erase.EraseInRegionAsync)
+            .RequiresInAnyRegion(KeyScopes.OriginalsDelete);
         new ApiRoutes(routes, ApiCall.Cancel)
             .Map("POST", JobResponse.Path + "/{id}:erase", EraseJob, erase.EraseJobAsync)
-            .Requires(KeyScopes.Jobs);
+            .RequiresInAnyRegion(KeyScopes.Jobs);
     }
 }

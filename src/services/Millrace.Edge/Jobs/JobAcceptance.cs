@@ -162,9 +162,9 @@ internal sealed partial class JobAcceptance(
         try
         {
             record = await StoreObjectsAsync(draft, cancellationToken);
-            if (await eraser.IsSourceErasedAsync(record, cancellationToken))
+            if (await eraser.HasLostAnOriginalAsync(draft, cancellationToken))
             {
-                await eraser.EraseAsync(record.Tenant, record.Id, cancellationToken);
+                await eraser.TryEraseAsync(record.Tenant, record.Id, cancellationToken);
                 return new(record, Problem.Create(ProblemKinds.SourceNotFound), false);
             }
             isQueued = await EnqueueAsync(record, cancellationToken) == EnqueueOutcome.Stored;

@@ -18,6 +18,9 @@ internal sealed record JobDraft
     /// <summary>The watermark, or null if there is none.</summary>
     public DraftImage? Watermark { get; init; }
 
+    /// <summary>The paths of the stored originals in <see cref="Watermark"/>.</summary>
+    public IReadOnlyList<string> WatermarkPaths { get; init; } = [];
+
     /// <summary>The transforms, with their output formats, watermark and focal point resolved.</summary>
     public required IReadOnlyList<JobTransform> Transforms { get; init; }
 

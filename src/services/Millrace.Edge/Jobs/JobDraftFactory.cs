@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Jobs;
+using Millrace.Core.Originals;
 using Millrace.Core.Poison;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Conversion;
@@ -58,6 +59,7 @@ internal sealed class JobDraftFactory(
             // The query of a URL can contain a credential.
             SourceName = NamedSourceAccess.IsUrl(requested.Source) ? requested.Source!.Split('?')[0] : requested.Source,
             Watermark = GetWatermark(upload),
+            WatermarkPaths = OriginalPath.FromSource(requested.WatermarkSource ?? "") is { } path ? [path] : [],
             Transforms = transforms,
             TransformsWithoutFocalPoint = withoutFocalPoint,
             Webhook = requested.Webhook,

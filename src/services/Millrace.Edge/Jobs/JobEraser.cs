@@ -6,18 +6,6 @@ using Millrace.Originals;
 
 namespace Millrace.Edge.Jobs;
 
-/// <summary>The result of erasing a job.</summary>
-internal enum JobErasure
-{
-    Erased,
-
-    /// <summary>A worker may still store results, so the erasure must be repeated.</summary>
-    Running,
-
-    /// <summary>The tenant has no such job.</summary>
-    Unknown,
-}
-
 /// <summary>
 /// Deletes a job's images, record and webhook delivery. The claim and the outcome stay until the sweep, because they
 /// make a late worker discard its results. Methods throw <see cref="ObjectStoreException"/> if the store fails.
@@ -32,7 +20,8 @@ internal sealed class JobEraser(
     private static readonly TimeSpan AttemptDuration = TimeSpan.FromMinutes(10);
 
     /// <summary>Erases a job. The record is deleted last, so that a repetition after a crash finds the job.</summary>
-    public async Task<JobErasure> EraseAsync(string tenant, Guid id, CancellationToken cancellationToken)
+    /// <returns>False if a worker may still store results, so that the call must be repeated.</returns>
+    public async Task<bool> TryEraseAsync(string tenant, Guid id, CancellationToken cancellationToken)
     {
         var record = await objects.GetRecordAsync(tenant, id, cancellationToken);
         if (record is not null)
@@ -40,35 +29,39 @@ internal sealed class JobEraser(
             // Without its source, a job that is retried ends at once.
             var outcome = await TryFinishAsync(record, cancellationToken);
             await store.DeleteAsync(record.Source.Key, cancellationToken);
-            if (outcome is null) return JobErasure.Running;
+            if (outcome is null) return false;
             await DeleteImagesAsync(record, outcome, cancellationToken);
         }
 
         // The listing finds the results of interrupted attempts, and the source of an interrupted submission.
         var parts = await ListAsync(tenant, id, cancellationToken);
-        if (record is null && parts.Count == 0) return JobErasure.Unknown;
         foreach (var image in parts.Where(part => part.Part is JobPart.Source or JobPart.Watermark or JobPart.Result))
             await store.DeleteAsync(image.Key, cancellationToken);
         await objects.MarkClosedAsync(tenant, id, cancellationToken);
         await store.DeleteAsync(WebhookKeys.GetDeliveryKey(tenant, id), cancellationToken);
         await store.DeleteAsync(JobKeys.Record(tenant, id), cancellationToken);
-        return JobErasure.Erased;
+        return true;
     }
 
+    /// <summary>Returns whether a job has any object.</summary>
+    public async Task<bool> ExistsAsync(string tenant, Guid id, CancellationToken cancellationToken) =>
+        await store.HeadAsync(JobKeys.Record(tenant, id), cancellationToken) is not null
+        || (await ListAsync(tenant, id, cancellationToken)).Count > 0;
+
     /// <summary>
-    /// Returns whether the original that a stored job names has been erased. An erasure removes the original before it
+    /// Returns whether an original that a stored job uses is gone from its path. An erasure removes originals before it
     /// searches for jobs, so either this check or that search finds a job that is submitted at the same time.
     /// </summary>
-    public async Task<bool> IsSourceErasedAsync(JobRecord record, CancellationToken cancellationToken)
+    public async Task<bool> HasLostAnOriginalAsync(JobDraft job, CancellationToken cancellationToken)
     {
-        if (originals is null || OriginalPath.FromSource(record.SourceName ?? "") is not { } path) return false;
-        foreach (var library in originals.All)
+        if (originals is null) return false;
+        foreach (var path in job.WatermarkPaths.Append(OriginalPath.FromSource(job.SourceName ?? "")).OfType<string>())
         {
-            if (await library.ResolveAsync(record.Tenant, path, cancellationToken) is not null) return false;
+            var found = await Task.WhenAll(
+                originals.All.Select(library => library.ResolveAsync(job.Tenant, path, cancellationToken)));
+            if (found.All(original => original is null)) return true;
         }
-
-        // Every erasure marks the region's own library.
-        return await originals.All[0].ErasureMarks.ReadStampAsync(record.Tenant, path, cancellationToken) != "";
+        return false;
     }
 
     // Returns the outcome, after canceling the job if necessary, or null while a worker has the job.

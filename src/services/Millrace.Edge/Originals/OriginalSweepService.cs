@@ -4,8 +4,10 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Clocks;
 using Millrace.Core.Identity;
+using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Edge.Tasks;
 using Millrace.Identity.Following;
 using Millrace.Originals;
 
@@ -16,7 +18,7 @@ namespace Millrace.Edge.Originals;
 /// </summary>
 /// <param name="feed">The management service, or null in open mode, where tenants cannot be deleted.</param>
 internal sealed partial class OriginalSweepService(
-    OriginalLibraries libraries, IOptions<OriginalsOptions> options, TimeProvider time,
+    OriginalLibraries libraries, TaskList tasks, IOptions<OriginalsOptions> options, TimeProvider time,
     ILogger<OriginalSweepService> log, IOriginalsFeed? feed = null, IdentityReader? reader = null,
     IdentityCache? identities = null) : BackgroundService
 {
@@ -28,6 +30,18 @@ internal sealed partial class OriginalSweepService(
 
     /// <summary>Returns whether the system clock has jumped too recently to let anything expire.</summary>
     public bool HasClockJumped() => !IsClockStable() && _clock.HasJumped;
+
+    /// <summary>
+    /// Returns whether anything may expire. A single server's store has the server's clock, so a clock that is a week
+    /// ahead would empty every trash.
+    /// </summary>
+    public async Task<bool> IsClockTrustedAsync(OriginalSweep sweep, CancellationToken cancellationToken)
+    {
+        if (IsClockStable()) return true;
+        if (_clock.HasJumped) return false;
+        if (await sweep.FindLastRunAsync(cancellationToken) is not { } lastRun) return false;
+        return (time.GetUtcNow() - lastRun).Duration() < DowntimeMax;
+    }
 
     /// <summary>Runs one pass, unless another edge has started one in the current interval.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
@@ -41,12 +55,11 @@ internal sealed partial class OriginalSweepService(
             await TryAsync(
                 async () => isClaimed = await sweep.TryClaimAsync(options.Value.SweepInterval, cancellationToken));
             if (!isClaimed) continue;
-            await TryAsync(() => EraseTenantsAsync(library, cancellationToken));
+            await TryAsync(() => FindErasedTenantsAsync(library, cancellationToken));
             await ExpireAsync(() => sweep.CollectAsync(GetKeep(library), cancellationToken));
             await ExpireAsync(() => sweep.ExpireTrashAsync(cancellationToken));
             await ExpireAsync(() => sweep.StoreTrashNamesAsync(cancellationToken));
             await ExpireAsync(() => UploadClaim.DeleteExpiredAsync(library.Store, time, cancellationToken));
-            await ExpireAsync(() => library.Unfinished.DeleteExpiredAsync(cancellationToken));
             await TryAsync(() => sweep.FreeSpaceAsync(options.Value.GetGarbageLimit(), cancellationToken));
             await TryAsync(() => library.Store.CompactAsync(cancellationToken));
 
@@ -72,31 +85,21 @@ internal sealed partial class OriginalSweepService(
         library.IsLowOnSpace ? options.Value.GetGarbageLimit().Grace : options.Value.ReplacedKeep;
 
     // A tenant's absence from the table proves nothing, so the management service must confirm each erasure.
-    private async Task EraseTenantsAsync(OriginalLibrary library, CancellationToken cancellationToken)
+    private async Task FindErasedTenantsAsync(OriginalLibrary library, CancellationToken cancellationToken)
     {
         if (feed is null || reader is null || identities?.Table is not { } table) return;
-        var tenants = library.Sweep.ListTenantsAsync(cancellationToken)
+
+        // A tenant that has only jobs is not among those of the library.
+        var latest = library == libraries.All[0] ? await feed.ListErasedAsync(reader, cancellationToken) : [];
+        var tenants = library.Sweep.ListTenantsAsync(latest, cancellationToken)
             .Union(library.Unfinished.ListTenantsAsync(cancellationToken));
         await foreach (var tenant in tenants)
         {
             if (table.FindTenant(tenant).Standing is KeyStatus.Live or KeyStatus.Suspended) continue;
             if (!await feed.IsErasedAsync(reader, tenant, cancellationToken)) continue;
-            await TryAsync(async () =>
-            {
-                await library.Unfinished.DeleteAsync(tenant, _ => true, cancellationToken);
-                await library.Sweep.EraseAsync(tenant, cancellationToken);
-                LogErased(tenant);
-            });
+            using (DiskReserve.Allow())
+                await tasks.AddAsync(new(TaskKinds.TenantErasure, tenant, Guid.Empty), cancellationToken);
         }
-    }
-
-    // A single server's store has the server's clock, so a clock that is a week ahead would empty every trash.
-    private async Task<bool> IsClockTrustedAsync(OriginalSweep sweep, CancellationToken cancellationToken)
-    {
-        if (IsClockStable()) return true;
-        if (_clock.HasJumped) return false;
-        if (await sweep.FindLastRunAsync(cancellationToken) is not { } lastRun) return false;
-        return (time.GetUtcNow() - lastRun).Duration() < DowntimeMax;
     }
 
     [SuppressMessage("Design", "CA1031", Justification = "Background loop: the next pass retries.")]
@@ -111,9 +114,6 @@ internal sealed partial class OriginalSweepService(
             LogFailed(exception.Message);
         }
     }
-
-    [LoggerMessage(3162, LogLevel.Information, "Erased the originals of the deleted tenant {Tenant}")]
-    private partial void LogErased(string tenant);
 
     [LoggerMessage(3163, LogLevel.Warning, "The cleanup of originals failed and will be retried: {Reason}")]
     private partial void LogFailed(string reason);

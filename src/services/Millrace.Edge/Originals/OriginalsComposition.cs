@@ -4,6 +4,7 @@ using Millrace.Core.Identity;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Delivery.Purges;
 using Millrace.Edge.Http.Callers;
+using Millrace.Edge.Tasks;
 using Millrace.Edge.UploadEvents;
 using Millrace.Originals;
 
@@ -28,6 +29,8 @@ public static class OriginalsComposition
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddUploadEvents().AddSingleton<UploadReporter>().AddSingleton<PrepareEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
+        services.AddSingleton<TaskList>().AddSingleton<TaskRunner>().AddSingleton<ITaskHandler, UploadExpiry>();
+        services.AddHostedService(provider => provider.GetRequiredService<TaskRunner>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalSweepService>());
         return services;
@@ -41,13 +44,14 @@ public static class OriginalsComposition
         var api = new ApiRoutes(routes, ApiCall.Originals);
         var list = services.GetRequiredService<OriginalListEndpoint>();
         var preview = services.GetRequiredService<PreviewEndpoint>();
-        api.Map("GET HEAD", Root, OriginalOperations.ListOriginals, list.HandleAsync).Requires(KeyScopes.OriginalsRead);
-        api.Map("GET", one, OriginalOperations.Get, original.GetAsync).Requires(KeyScopes.OriginalsRead);
+        api.Map("GET HEAD", Root, OriginalOperations.ListOriginals, list.HandleAsync)
+            .RequiresInAnyRegion(KeyScopes.OriginalsRead);
+        api.Map("GET", one, OriginalOperations.Get, original.GetAsync).RequiresInAnyRegion(KeyScopes.OriginalsRead);
         api.Map("GET", Root + ":preview", OriginalOperations.Preview, preview.HandleAsync)
             .Requires(KeyScopes.OriginalsRead);
 
         // Conditional writes and deletions need the ETag.
-        api.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).Requires(KeyScopes.Originals);
+        api.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).RequiresInAnyRegion(KeyScopes.Originals);
         api.Map("PUT", one, OriginalOperations.Put, original.PutAsync).Requires(KeyScopes.OriginalsWrite);
         api.Map("DELETE", one, OriginalOperations.Delete, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
         var sign = services.GetRequiredService<SignUploadEndpoint>();

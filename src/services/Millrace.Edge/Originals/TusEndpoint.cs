@@ -3,6 +3,7 @@ using Millrace.Core.Objects;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Edge.Tasks;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Originals;
@@ -12,7 +13,7 @@ namespace Millrace.Edge.Originals;
 /// termination. An upload's own URL differs only in its query, so a proxy needs a rule for one path.
 /// </summary>
 internal sealed class TusEndpoint(
-    UploadAuthorizer authorizer, OriginalLibraries libraries, TusReceiver receiver, TimeProvider time)
+    UploadAuthorizer authorizer, OriginalLibraries libraries, TusReceiver receiver, TaskList tasks, TimeProvider time)
 {
     public const string UploadName = "upload";
 
@@ -66,10 +67,10 @@ internal sealed class TusEndpoint(
         var metadata = TusHeaders.ReadMetadata(call.Http);
         if (!metadata.IsSuccess) return Reject(metadata.Error);
 
-        var id = await GetUploads(call).CreateAsync(
-            call.Tenant, HashUrl(call), length.Value, new(grant.Path, metadata.Value),
-            call.Caller.Limits?.StoredBytesMax);
-        if (id is null)
+        var id = UploadId.Create(time.GetUtcNow(), HashUrl(call), length.Value);
+        await tasks.AddAsync(UploadExpiry.CreateTask(call.Tenant, id), call.RequestAborted);
+        var upload = new UnfinishedUpload(grant.Path, metadata.Value);
+        if (!await GetUploads(call).TryCreateAsync(call.Tenant, id, upload, call.Caller.Limits?.StoredBytesMax))
             return Reject(Problem.Create(TusProblems.TooManyUploads) with { RetryAfter = TimeSpan.FromMinutes(1) });
 
         // A concurrent erasure may have missed the new upload.

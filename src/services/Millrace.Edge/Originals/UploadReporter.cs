@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Edge.Tasks;
 using Millrace.Edge.UploadEvents;
 using Millrace.Imaging.Formats;
 using Millrace.Originals;
@@ -17,7 +18,7 @@ internal sealed record UploadNotes(byte[]? Thumbhash, string ErasureStamp);
 /// </summary>
 internal sealed class UploadReporter(
     UploadCheck check, OriginalLibraries libraries, UploadEventPublisher publisher, PendingUploads pending,
-    PendingUploadService service, TimeProvider time)
+    TaskRunner tasks, TimeProvider time)
 {
     // The first bytes of a version 7 UUID contain the time, which orders the delivery log, and the version.
     private const int KeptIdBytes = 9;
@@ -42,7 +43,7 @@ internal sealed class UploadReporter(
         var upload = new StoredUpload(
             order.EventId ?? CreateEventId(call, order, stored), call.Tenant, stored.Version,
             OriginalResponse.ToDto(stored), notes.Thumbhash, order.FollowUp, notes.ErasureStamp);
-        if (order.FollowUp.Prepare.Count > 0) service.Start(await pending.AddAsync(upload, CancellationToken.None));
+        if (order.FollowUp.Prepare.Count > 0) tasks.Start(await pending.AddAsync(upload, CancellationToken.None));
         else await publisher.PublishAsync(libraries.Select(call.Caller), upload, null, CancellationToken.None);
     }
 

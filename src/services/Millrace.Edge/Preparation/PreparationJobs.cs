@@ -119,6 +119,7 @@ internal sealed class PreparationJobs(
             Source = source,
             SourceName = OriginalPath.SourcePrefix + order.Path,
             Watermark = PackWatermarks(first),
+            WatermarkPaths = [.. first.Watermarks.Select(mark => mark.Path).OfType<string>()],
             Transforms = transforms,
             Keep = GetKeep(order.Caller),
         };

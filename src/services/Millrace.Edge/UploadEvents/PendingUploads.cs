@@ -2,6 +2,7 @@ using System.Text.Json;
 using Millrace.Core.Api;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
+using Millrace.Edge.Tasks;
 
 namespace Millrace.Edge.UploadEvents;
 
@@ -15,21 +16,41 @@ internal sealed record StoredUpload(
     string ErasureStamp);
 
 /// <summary>
-/// The uploads whose sizes are being prepared, at <c>original-events/{tenant}/{id}</c>. Methods throw
+/// The uploads whose sizes are being prepared, at <c>original-events/{tenant}/{id}</c>. They are not part of their
+/// tasks, so that an erasure finds them under keys that do not change. Methods throw
 /// <see cref="ObjectStoreException"/> if the store fails.
 /// </summary>
-internal sealed class PendingUploads(IObjectStore store)
+internal sealed class PendingUploads(IObjectStore store, TaskList tasks, TimeProvider time)
 {
     public const string Prefix = "original-events/";
 
+    /// <summary>The time after which any edge continues with an upload.</summary>
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
+
     public static string GetPrefix(string tenant) => $"{Prefix}{JobKeys.EncodeTenant(tenant)}/";
 
-    public async Task<ObjectKey> AddAsync(StoredUpload upload, CancellationToken cancellationToken)
+    public static ObjectKey GetKey(string tenant, Guid id) => ObjectKey.Parse($"{GetPrefix(tenant)}{id:N}");
+
+    /// <summary>Returns the task that finishes the upload at a key, or null for any other key.</summary>
+    public static DurableTask? Parse(ObjectKey key)
     {
-        var key = ObjectKey.Parse($"{GetPrefix(upload.Tenant)}{upload.Id:N}");
+        if (key.ToString().Split('/') is not [var root, var tenant, var name] || root + "/" != Prefix) return null;
+        return Guid.TryParseExact(name, "N", out var id) ? new(TaskKinds.UploadEvent, tenant, id) : null;
+    }
+
+    /// <summary>Stores an upload and its task. The caller should start the task, which is not due yet.</summary>
+    public async Task<DurableTask> AddAsync(StoredUpload upload, CancellationToken cancellationToken)
+    {
         var json = JsonSerializer.SerializeToUtf8Bytes(upload, ApiJson.Options);
-        await store.PutAsync(key, json, PutMode.Create, cancellationToken);
-        return key;
+        var task = new DurableTask(TaskKinds.UploadEvent, upload.Tenant, upload.Id)
+        {
+            DueAt = time.GetUtcNow() + RetryDelay,
+        };
+
+        // The task comes first, so that no failure leaves an upload without one.
+        await tasks.AddAsync(task, cancellationToken);
+        await store.PutAsync(GetKey(upload.Tenant, upload.Id), json, PutMode.Create, cancellationToken);
+        return task;
     }
 
     /// <summary>Returns null if the upload has been finished or erased.</summary>

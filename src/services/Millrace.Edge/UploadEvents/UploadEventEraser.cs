@@ -1,45 +1,32 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
-using Millrace.Originals;
 
 namespace Millrace.Edge.UploadEvents;
 
-/// <summary>Deletes the pending uploads and the deliveries of certain files.</summary>
+/// <summary>
+/// Reads and erases the events of uploads, by the key of a pending upload or of a delivery. Methods throw
+/// <see cref="ObjectStoreException"/> if the store fails.
+/// </summary>
 internal sealed class UploadEventEraser(IObjectStore store, PendingUploads pending, WebhookObjects webhooks)
 {
-    private const int CallsMax = 32;
+    /// <summary>Returns the prefixes of a tenant's events. An event moves from the first to the second.</summary>
+    public static string[] GetPrefixes(string tenant) =>
+        [PendingUploads.GetPrefix(tenant), WebhookKeys.GetDeliveriesPrefix(tenant)];
 
-    /// <summary>Returns the number of objects that match. The paths must already have a new erasure stamp.</summary>
-    /// <param name="matches">Receives the path and the SHA-256 hash of a file.</param>
-    /// <exception cref="ObjectStoreException">The store failed. Repeat the call.</exception>
-    public async Task<int> EraseAsync(
-        ErasureMarks marks, string tenant, Func<string, string, Task<bool>> matches, bool dryRun,
-        CancellationToken cancellationToken)
+    /// <summary>Returns the file that an event reports, or null if the object is not the event of an upload.</summary>
+    public async Task<(string Path, string Sha256)?> ReadFileAsync(ObjectKey key, CancellationToken cancellationToken)
     {
-        var count = 0;
-        var parallel = new ParallelOptions { MaxDegreeOfParallelism = CallsMax, CancellationToken = cancellationToken };
-        await EraseAllAsync(PendingUploads.GetPrefix(tenant), async key =>
-        {
-            if (await pending.ReadAsync(key, cancellationToken) is not var (upload, _)) return false;
-            if (!await matches(upload.Original.Path, upload.Original.Sha256)) return false;
+        if (PendingUploads.Parse(key) is null)
+            return (await webhooks.GetDeliveryAsync(key, cancellationToken))?.GetOriginal();
+        var original = (await pending.ReadAsync(key, cancellationToken))?.Upload.Original;
+        return original is null ? null : (original.Path, original.Sha256);
+    }
 
-            // An edge may have read the upload already. If the file has been moved, its path has no new stamp.
-            if (!dryRun) await marks.AddUploadAsync(tenant, upload.Id, cancellationToken);
-            return true;
-        });
-        await EraseAllAsync(WebhookKeys.GetDeliveriesPrefix(tenant), async key =>
-        {
-            var original = (await webhooks.GetDeliveryAsync(key, cancellationToken))?.GetOriginal();
-            return original is var (path, hash) && await matches(path, hash);
-        });
-        return count;
-
-        Task EraseAllAsync(string prefix, Func<ObjectKey, Task<bool>> isErased) => Parallel.ForEachAsync(
-            store.ListAsync(prefix, after: null, cancellationToken), parallel, async (head, canceled) =>
-            {
-                if (!await isErased(head.Key)) return;
-                if (!dryRun) await store.DeleteAsync(head.Key, canceled);
-                Interlocked.Increment(ref count);
-            });
+    /// <summary>Deletes an event, also if an edge or a sender has already read it.</summary>
+    public async Task EraseAsync(string tenant, ObjectKey key, CancellationToken cancellationToken)
+    {
+        if ((PendingUploads.Parse(key)?.Id ?? WebhookKeys.ParseJobId(key)) is { } id)
+            await webhooks.EraseEventAsync(tenant, id, cancellationToken);
+        await store.DeleteAsync(key, cancellationToken);
     }
 }

@@ -29,12 +29,11 @@ internal sealed class UploadEventPublisher(
     }
 
     // While the file exists, an erasure has either ended before its commit, or has yet to look for deliveries.
-    private static async Task<bool> IsErasedAsync(
+    private async Task<bool> IsErasedAsync(
         OriginalLibrary library, StoredUpload upload, CancellationToken cancellationToken)
     {
         var (tenant, path) = (upload.Tenant, upload.Original.Path);
-        var wasPending = upload.FollowUp.Prepare.Count > 0;
-        if (wasPending && await library.ErasureMarks.HasUploadAsync(tenant, upload.Id, cancellationToken)) return true;
+        if (await webhooks.IsEventErasedAsync(tenant, upload.Id, cancellationToken)) return true;
         if (await library.ErasureMarks.ReadStampAsync(tenant, path, cancellationToken) == upload.ErasureStamp)
             return false;
         return (await library.FindAsync(tenant, path, cancellationToken))?.Version != upload.Version;

@@ -5,6 +5,7 @@ using Microsoft.OpenApi;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Preparation;
+using Millrace.Edge.Tasks;
 using Millrace.Web.OpenApi;
 
 namespace Millrace.Edge.UploadEvents;
@@ -17,9 +18,8 @@ internal static class UploadEventsComposition
         services.TryAddSingleton<WebhookObjects>();
         services.AddSingleton<PreparedUrls>().AddSingleton<PreparationJobs>().AddSingleton<PreparedCache>();
         services.AddSingleton<Preparer>().AddSingleton<FollowUpReader>();
-        services.AddSingleton<PendingUploads>().AddSingleton<UploadEventPublisher>().AddSingleton<UploadFinisher>();
-        services.AddSingleton<UploadEventEraser>().AddSingleton<PendingUploadService>();
-        services.AddHostedService(provider => provider.GetRequiredService<PendingUploadService>());
+        services.AddSingleton<PendingUploads>().AddSingleton<UploadEventPublisher>().AddSingleton<UploadEventEraser>();
+        services.AddSingleton<ITaskHandler, UploadFinisher>();
         services.Configure<OpenApiOptions>("v1", options => options.AddDocumentTransformer(DescribeEventAsync));
         return services;
     }

@@ -27,6 +27,8 @@ internal sealed class FeedEndpoints(
         Map(routes, IdentityProtocol.DigestPath, GetDigestAsync);
         Map(routes, PurgeProtocol.Path, GetPurgesAsync);
         Map(routes, OriginalsProtocol.ErasedPath, IsErasedAsync);
+        Map(routes, OriginalsProtocol.ErasedTenantsPath, ListNames(originals.ListErasedAsync));
+        Map(routes, OriginalsProtocol.EdgesPath, ListNames(originals.ListEdgesAsync));
         Map(routes, OriginalsProtocol.PurgePath, PurgeOriginalsAsync, "POST");
         Map(routes, StatusProtocol.Path, ReportAsync, "POST");
     }
@@ -97,7 +99,11 @@ internal sealed class FeedEndpoints(
         await WriteAsync(context, OriginalsProtocol.Write(isErased));
     }
 
-    // A feed credential can purge only single versions of originals.
+    private static Func<HttpContext, IdentityReader, Task> ListNames(
+        Func<IdentityReader, CancellationToken, ValueTask<IReadOnlyList<string>>> list) => async (context, reader) =>
+        await WriteAsync(context, OriginalsProtocol.WriteNames(await list(reader, context.RequestAborted)));
+
+    // A feed credential can purge only the images of single originals.
     private async Task PurgeOriginalsAsync(HttpContext context, IdentityReader reader)
     {
         var further = await JsonBody.ReadAsync(context, OriginalsProtocol.PurgesType);
@@ -111,16 +117,13 @@ internal sealed class FeedEndpoints(
             new(Text(OriginalsProtocol.Tenant), Text(OriginalsProtocol.Source), Text(OriginalsProtocol.Tag)),
             .. further.Value.Take(OriginalsProtocol.PurgesMax - 1),
         ];
-        if (!all.All(IsValid))
+        if (!all.All(purge => purge.IsValid()))
         {
             await RejectAsync(context, "The 'tenant', 'source' or 'tag' of a purge is missing or invalid.");
             return;
         }
         var count = await originals.PurgeAsync(reader, all, context.RequestAborted);
         await WriteAsync(context, OriginalsProtocol.WriteCount(count));
-
-        static bool IsValid(OriginalPurge purge) => IdentityNames.IsValid(purge.Tenant)
-            && OriginalPath.FromSource(purge.Source) is not null && purge.Tag.Length > 0;
 
         string Text(string name) => context.Request.Query[name].ToString();
     }

@@ -59,6 +59,22 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
         Sum(await ReadCountsAsync(db, time.GetUtcNow(), cancellationToken),
             await RegionMap.ReadAsync(db, cancellationToken), region);
 
+    /// <summary>Returns the IDs of the live edges in a reader's region.</summary>
+    public async Task<List<string>> ListEdgesAsync(
+        ManagementDb db, IdentityReader reader, CancellationToken cancellationToken)
+    {
+        var regions = await RegionMap.ReadAsync(db, cancellationToken);
+        var edges = await GetLiveEdges(db, time.GetUtcNow()).AsNoTracking().ToListAsync(cancellationToken);
+        var region = regions.Assign(reader.Region);
+        return [.. edges.Where(edge => regions.Assign(edge.Region) == region).Select(edge => edge.Id)];
+    }
+
+    private IQueryable<ReaderRow> GetLiveEdges(ManagementDb db, DateTimeOffset now)
+    {
+        var since = now - _lifetime;
+        return db.Readers.Where(row => row.Role != IdentityRole.Sender && row.SeenAt > since);
+    }
+
     // Readers are assigned to regions when they are counted, so that a new region record takes effect immediately.
     private static int Sum(List<EdgeCount> counts, RegionMap regions, string? named)
     {
@@ -73,8 +89,7 @@ internal sealed class FeedReaderRegistry(IOptions<StoreOptions> options, TimePro
         {
             if (now - _counted.At < _lifetime / 8 && now >= _counted.At) return _counted.Counts;
         }
-        var since = now - _lifetime;
-        var counts = await db.Readers.Where(row => row.Role != IdentityRole.Sender && row.SeenAt > since)
+        var counts = await GetLiveEdges(db, now)
             .GroupBy(row => row.Region).Select(group => new EdgeCount(group.Key, group.Count()))
             .ToListAsync(cancellationToken);
         lock (_lock) _counted = (now, counts);

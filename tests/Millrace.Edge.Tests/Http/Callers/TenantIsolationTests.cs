@@ -26,6 +26,7 @@ public sealed class TenantIsolationTests
     private const string DeletePrefix = "/v1/originals:delete-prefix";
     private const string SetFocalPoint = "/v1/originals:set-focal-point";
     private const string Erase = "/v1/originals:erase";
+    private const string EraseInRegion = "/v1/originals:erase-in-region";
     private const string Trash = "/v1/originals:trash";
     private const string Restore = "/v1/originals:restore";
     private const string RestorePrefix = "/v1/originals:restore-prefix";
@@ -84,6 +85,7 @@ public sealed class TenantIsolationTests
         new("POST", SignUpload, KeyScopes.OriginalsWrite, _ => SignUpload),
         new("GET", "/v1/account/usage", KeyScopes.Usage, _ => "/v1/account/usage"),
         new("POST", Erase, KeyScopes.OriginalsDelete, _ => Erase),
+        new("POST", EraseInRegion, KeyScopes.OriginalsDelete, _ => EraseInRegion),
         new("POST", AnyJob + ":erase", KeyScopes.Jobs, server => $"/v1/jobs/{server.Job}:erase", IsOwned: true),
     ];
 
@@ -268,6 +270,10 @@ public sealed class TenantIsolationTests
             { Route: Prepare } => Json($$"""{"path": "{{KeyServer.Original}}", "prepare": ["w:20"]}"""),
             { Route: DeletePrefix } => Json("""{"prefix": "copy"}"""),
             { Route: Erase } => Json($$"""{"path": "{{KeyServer.Original}}"}"""),
+            { Route: EraseInRegion } => Json($$"""
+                {"path": "{{KeyServer.Original}}",
+                 "cursor": "erasure-{{Guid.CreateVersion7(TimeProvider.System.GetUtcNow()):N}}"}
+                """),
             { Route: Restore } => Json($$"""{"id": "{{await GetTrashedIdAsync(server)}}"}"""),
             { Route: RestorePrefix } => Json("{}"),
             { Route: EmptyTrash } => Json("""{"all": true}"""),

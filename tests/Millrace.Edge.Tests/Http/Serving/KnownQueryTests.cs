@@ -50,7 +50,7 @@ public sealed class KnownQueryTests
         Assert.Equal(name, problem.GetProperty("parameter").GetString());
         Assert.NotEmpty(problem.GetProperty("allowed").GetString()!);
         if (nearest is not null) Assert.Contains(nearest, problem.Detail(), StringComparison.Ordinal);
-        Assert.Empty(server.Store.Keys);
+        Assert.Empty(server.Parts.StoredKeys);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Usage;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
+using Millrace.Edge.Http.Regions;
 
 namespace Millrace.Edge.Api.Usage;
 
@@ -23,10 +24,6 @@ internal sealed partial class UsageEndpoint(
     private static readonly TimeSpan FaultRetry = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _slots = new(options.Value.ReadsMax);
-
-    // An edge that still has the default name predates the region records, so it belongs to the oldest region.
-    private string LocalName => regions is { LocalName: RegionNames.Default, Regions: [var oldest, ..] all }
-        && all.All(region => region.Name != RegionNames.Default) ? oldest.Name : regions.LocalName;
 
     /// <summary>Returns the usage of the caller's tenant.</summary>
     public Task<ApiResponse> GetAsync(ApiRequest call) => RespondAsync(call, call.Tenant, isOperator: false);
@@ -69,7 +66,7 @@ internal sealed partial class UsageEndpoint(
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.RequestAborted);
         try
         {
-            var others = regions.Regions.Where(region => region.Name != LocalName).ToList();
+            var others = regions.Others;
             return await (query.IsRegional || others.Count == 0
                 ? WriteAsync(call, tenant, query, linked.Token)
                 : WriteCombinedAsync(call, tenant!, query, others, linked.Token));
@@ -102,7 +99,7 @@ internal sealed partial class UsageEndpoint(
         return await (query.IsCsv
             ? UsageResponse.WriteCsvAsync(call.Context, freshness, periods, cancellationToken)
             : UsageResponse.ToJsonAsync(
-                call.Context, new(tenant, query, freshness, LocalName, null), periods, cancellationToken));
+                call.Context, new(tenant, query, freshness, regions.OwnName, null), periods, cancellationToken));
     }
 
     private async Task<ApiResponse> WriteCombinedAsync(
@@ -128,7 +125,8 @@ internal sealed partial class UsageEndpoint(
         return await (query.IsCsv
             ? UsageResponse.WriteCsvAsync(call.Context, usage.GetFreshness(), periods, cancellationToken)
             : UsageResponse.ToJsonAsync(
-                call.Context, new(tenant, query, usage.GetFreshness(), LocalName, usage), periods, cancellationToken));
+                call.Context, new(tenant, query, usage.GetFreshness(), regions.OwnName, usage), periods,
+                cancellationToken));
     }
 
     private async Task<RegionUsage> ReadLocalAsync(
@@ -137,7 +135,7 @@ internal sealed partial class UsageEndpoint(
         var freshness = await board.ReadAsync(cancellationToken);
         var sums = await UsagePeriods.AggregateAsync(ReadSumsAsync(tenant, query, cancellationToken), query.Granularity)
             .Take(periods).SelectMany(period => period).ToListAsync(cancellationToken);
-        return new(LocalName, RegionUsageStatus.Included, freshness, sums);
+        return new(regions.OwnName, RegionUsageStatus.Included, freshness, sums);
     }
 
     private async IAsyncEnumerable<UsageSum> ReadSumsAsync(

@@ -1,6 +1,8 @@
 using Millrace.Core.Buffers;
+using Millrace.Core.Purges;
 using Millrace.Edge.Delivery.PurgeState;
 using Millrace.Edge.Delivery.Sources;
+using Millrace.Originals;
 
 namespace Millrace.Edge.Delivery.Cache;
 
@@ -44,4 +46,14 @@ internal readonly record struct WatermarkKey(string Tenant, bool IsServer, strin
 /// <summary>An encoded watermark image.</summary>
 /// <param name="Hash">The SHA-256 hash of <paramref name="Bytes"/>.</param>
 /// <param name="CheckedAt">The timestamp of the last attempt to fetch or revalidate the image.</param>
-internal sealed record CachedWatermark(byte[] Bytes, byte[] Hash, SourceVersion Version, long CheckedAt);
+internal sealed record CachedWatermark(byte[] Bytes, byte[] Hash, SourceVersion Version, long CheckedAt)
+{
+    /// <summary>The path of the stored original, or null for any other image.</summary>
+    public string? Path { get; init; }
+
+    /// <summary>Returns the <see cref="WatermarkTags"/> of the results that show the image.</summary>
+    public IEnumerable<string> GetCacheTags() => Path is null
+        ? []
+        : OriginalSelection.GetAllOf(Path).Select(selection => WatermarkTags.ForPath(selection.Text))
+            .Append(WatermarkTags.ForContent(Convert.ToHexStringLower(Hash)));
+}

@@ -114,7 +114,7 @@ internal sealed class WatermarkResolver(
                 sources, source, limits with { BytesMax = Math.Min(WatermarkOptions.BytesMax, limits.BytesMax) },
                 read => read with { Known = old?.Version ?? SourceVersion.None },
                 CancellationToken.None);
-            var outcome = ToOutcome(download.Result, old);
+            var outcome = ToOutcome(download.Result, old, source.Original?.Stored.Path);
             if (outcome.IsSuccess) cache.Watermarks.Set(key, outcome.Value, lease);
             else cache.Watermarks.Remove(key);
             return outcome;
@@ -126,10 +126,12 @@ internal sealed class WatermarkResolver(
         }
     }
 
-    private Result<CachedWatermark, Problem> ToOutcome(SourceFetchResult result, CachedWatermark? old) => result switch
+    private Result<CachedWatermark, Problem> ToOutcome(
+        SourceFetchResult result, CachedWatermark? old, string? path) => result switch
     {
         SourceFetchResult.Fetched fetched => new CachedWatermark(
-            fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp()),
+            fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp())
+        { Path = path },
         SourceFetchResult.NotModified same => old! with { Version = same.Version, CheckedAt = time.GetTimestamp() },
         SourceFetchResult.Failed { Kind: SourceFailure.Unavailable }
             when old is not null

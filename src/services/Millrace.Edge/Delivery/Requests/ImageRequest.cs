@@ -81,9 +81,12 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
         return this with { Owner = owner, Url = GetFallbackUrl(source), IsFallback = true };
     }
 
-    public CacheLabels GetLabels() => CacheLabels.Create(
-        Owner.Caller.Tenant, Url.Source,
-        Original is null ? Url.CacheTags : [.. Url.CacheTags, Original.Stored.CacheTag]);
+    public CacheLabels GetLabels()
+    {
+        List<string> tags = [.. Url.CacheTags, .. Watermarks.SelectMany(mark => mark.GetCacheTags())];
+        if (Original is not null) tags.Add(Original.Stored.CacheTag);
+        return CacheLabels.Create(Owner.Caller.Tenant, Url.Source, tags);
+    }
 
     /// <summary>
     /// Whether a result shows only the readable part of its source. The file may still be being written, or a

@@ -16,7 +16,7 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
     public Task HandleAsync(HttpContext context, RequestDelegate next)
     {
         var required = context.GetEndpoint()?.Metadata.GetMetadata<RequiredScope>();
-        return required is null ? next(context) : CheckAsync(context, required.Scope, next);
+        return required is null ? next(context) : CheckAsync(context, required, next);
     }
 
     /// <summary>
@@ -25,11 +25,12 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
     public static Problem? Check(HttpContext context, KeyScopes scope) =>
         Check(AuthenticatedCaller.From(context).Caller, scope);
 
-    private async Task CheckAsync(HttpContext context, KeyScopes scope, RequestDelegate next)
+    private async Task CheckAsync(HttpContext context, RequiredScope required, RequestDelegate next)
     {
         var began = time.GetTimestamp();
         var reading = await source.ReadAsync(context);
-        if ((reading.Error ?? CheckResidency(reading.Value) ?? Check(reading.Value, scope)) is { } problem)
+        var problem = reading.Error ?? CheckResidency(reading.Value, required) ?? Check(reading.Value, required.Scope);
+        if (problem is not null)
         {
             await ProblemWriter.WriteAsync(context, problem);
             return;
@@ -38,8 +39,11 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
         await next(context);
     }
 
-    private Problem? CheckResidency(Caller caller) =>
-        regions.CheckResidency(caller) is { } problem ? problem with { ClosesConnection = true } : null;
+    private Problem? CheckResidency(Caller caller, RequiredScope required)
+    {
+        if (required.AllowsExcludedRegion) return null;
+        return regions.CheckResidency(caller) is { } problem ? problem with { ClosesConnection = true } : null;
+    }
 
     private static Problem? Check(Caller caller, KeyScopes scopes)
     {
@@ -65,7 +69,7 @@ internal sealed record AuthenticatedCaller(Caller Caller, TimeSpan Took)
 }
 
 /// <summary>Endpoint metadata that specifies the scopes of which callers must have one.</summary>
-internal sealed record RequiredScope(KeyScopes Scope) : IAccessPolicy;
+internal sealed record RequiredScope(KeyScopes Scope, bool AllowsExcludedRegion = false) : IAccessPolicy;
 
 /// <summary>Extension methods for declaring the scope that an endpoint requires.</summary>
 internal static class RequiredScopes
@@ -73,4 +77,12 @@ internal static class RequiredScopes
     /// <summary>Restricts the endpoint to callers that have one of the given scopes.</summary>
     public static TBuilder Requires<TBuilder>(this TBuilder route, KeyScopes scope)
         where TBuilder : IEndpointConventionBuilder => route.WithMetadata(new RequiredScope(scope));
+
+    /// <summary>
+    /// Like <see cref="Requires"/>, but also in a region that the tenant has excluded, so that it can export and erase
+    /// what it has stored there before.
+    /// </summary>
+    public static TBuilder RequiresInAnyRegion<TBuilder>(this TBuilder route, KeyScopes scope)
+        where TBuilder : IEndpointConventionBuilder =>
+        route.WithMetadata(new RequiredScope(scope, AllowsExcludedRegion: true));
 }

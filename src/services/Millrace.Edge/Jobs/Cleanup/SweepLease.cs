@@ -21,10 +21,10 @@ internal sealed class SweepLease(IObjectStore store, ulong id, string prefix, Ti
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(20);
 
     private const int EdgesMax = 1_000;
-    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ObjectKey _key = ObjectKey.Parse(prefix + id.ToString("x16", CultureInfo.InvariantCulture));
+    private readonly TimeSpan _renewalInterval = TimeSpan.FromMinutes(Math.Min(1, lifetime.TotalMinutes / 3));
     private volatile Renewal? _last;
 
     /// <summary>Returns a random ID for a lease.</summary>
@@ -35,7 +35,7 @@ internal sealed class SweepLease(IObjectStore store, ulong id, string prefix, Ti
     public async Task<SweepShare> RenewAsync(CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        if (_last is { } last && (now - last.At).Duration() < RenewalInterval) return last.Share;
+        if (_last is { } last && (now - last.At).Duration() < _renewalInterval) return last.Share;
         await store.PutAsync(_key, Stream.Null, 0, PutMode.Replace, cancellationToken);
         var own = await store.HeadAsync(_key, cancellationToken)
             ?? throw new IOException($"The object store accepted '{_key}' but did not return it.");

@@ -1,0 +1,87 @@
+using Millrace.Core.Identity;
+using Millrace.Core.Objects;
+using Millrace.Edge.Originals;
+using Millrace.Edge.Tasks;
+using Millrace.Edge.UploadEvents;
+using Millrace.Originals;
+
+namespace Millrace.Edge.Erasure;
+
+/// <summary>
+/// Adds tasks for the unfinished work of release 0.7. Every edge starts this, and it waits until the region has no edge
+/// of that release, which does its own work and can add more.
+/// </summary>
+internal sealed class Takeover(
+    IObjectStore store, TaskList tasks, OriginalLibraries libraries, ErasureRecords records, PurgeReceipts receipts,
+    UpgradeMark upgrade, TimeProvider time) : SingleTaskHandler(TaskKinds.Takeover, runsMax: 1)
+{
+    private const string OldReceipts = "picture-purges/receipts/";
+    private const string OldLeases = "original-event-scanners/";
+    private const int ConcurrencyMax = 16;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
+
+    protected override async Task<DurableTask?> RunAsync(DurableTask task, CancellationToken cancellationToken)
+    {
+        if (!await AreAllUpgradedAsync(cancellationToken))
+            return task with { DueAt = time.GetUtcNow() + CheckInterval };
+        using var reserve = DiskReserve.Allow();
+        var parallel =
+            new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = cancellationToken };
+        var known = await tasks.ListAsync(cancellationToken).Select(each => each.Id)
+            .ToHashSetAsync(cancellationToken: cancellationToken);
+        await Parallel.ForEachAsync(
+            ListUploads(cancellationToken).Where(each => known.Add(each.Id)), parallel,
+            async (each, canceled) => await tasks.AddAsync(each, canceled));
+
+        // This needs a listing for each tenant, so it is done only once.
+        if (await upgrade.FindTimeAsync(cancellationToken) is not null) return null;
+        foreach (var library in libraries.All)
+        {
+            await Parallel.ForEachAsync(
+                library.Sweep.ListTenantsAsync(cancellationToken), parallel,
+                async (tenant, canceled) => await ResumeErasuresAsync(library, tenant, canceled));
+        }
+        foreach (var prefix in (string[])[OldReceipts, OldLeases])
+        {
+            await foreach (var head in store.ListAsync(prefix, after: null, cancellationToken))
+                await store.DeleteAsync(head.Key, cancellationToken);
+        }
+        await upgrade.SetAsync(cancellationToken);
+        return null;
+    }
+
+    private async Task<bool> AreAllUpgradedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await receipts.FindLaggingAsync(position: 0, cancellationToken) is null;
+        }
+        catch (IdentityFeedException)
+        {
+            return false;
+        }
+    }
+
+    private IAsyncEnumerable<DurableTask> ListUploads(CancellationToken cancellationToken)
+    {
+        var pending = store.ListAsync(PendingUploads.Prefix, after: null, cancellationToken)
+            .Select(head => PendingUploads.Parse(head.Key)).OfType<DurableTask>();
+        var resumable = libraries.All.ToAsyncEnumerable()
+            .SelectMany(library => library.Unfinished.ListAllAsync(cancellationToken))
+            .Select(upload => UploadExpiry.CreateTask(upload.Tenant ?? DurableTask.NoTenant, upload.Id));
+        return pending.Concat(resumable);
+    }
+
+    // Such a journal does not record its selection, so the erasure finishes only the files that are in the journal.
+    private async Task ResumeErasuresAsync(OriginalLibrary library, string tenant, CancellationToken cancellationToken)
+    {
+        await foreach (var name in ErasureJournal.ListAsync(library, tenant, cancellationToken))
+        {
+            var id = new ErasureId(tenant, name, new Guid(Convert.FromHexString(name).AsSpan(0, 16)));
+            var erasure = new ErasureState { Id = id, Stage = ErasureStage.Files };
+            await records.OpenAsync(erasure, cancellationToken);
+            await tasks.AddAsync(erasure.ToTask(), cancellationToken);
+        }
+    }
+}

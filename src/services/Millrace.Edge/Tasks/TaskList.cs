@@ -1,0 +1,54 @@
+using System.Globalization;
+using System.Text;
+using Millrace.Core.Objects;
+
+namespace Millrace.Edge.Tasks;
+
+/// <summary>
+/// The region's durable tasks. Each is the object <c>tasks/{due time}.{kind}.{tenant}.{ID}</c>, which contains its
+/// state, so a listing returns the earliest first. Methods throw <see cref="ObjectStoreException"/> if the store fails.
+/// Thread-safe.
+/// </summary>
+internal sealed class TaskList(IObjectStore store)
+{
+    public const string Prefix = "tasks/";
+
+    /// <summary>Stores a task, and returns when it is durable. Adding an equal task again changes nothing.</summary>
+    public Task AddAsync(DurableTask task, CancellationToken cancellationToken) =>
+        store.PutAsync(GetKey(task), Encoding.UTF8.GetBytes(task.State), PutMode.Replace, cancellationToken);
+
+    /// <summary>Lists the tasks without their states, earliest first.</summary>
+    public IAsyncEnumerable<DurableTask> ListAsync(CancellationToken cancellationToken) =>
+        store.ListAsync(Prefix, after: null, cancellationToken).Select(head => Parse(head.Key)).OfType<DurableTask>();
+
+    /// <summary>Returns a listed task with its state, or null if it has run in the meantime.</summary>
+    public async Task<DurableTask?> ReadAsync(DurableTask listed, CancellationToken cancellationToken)
+    {
+        await using var found = await store.GetAsync(GetKey(listed), range: null, cancellationToken);
+        if (found is null) return null;
+        using var text = new StreamReader(found.Content);
+        return listed with { State = await text.ReadToEndAsync(cancellationToken) };
+    }
+
+    /// <summary>Replaces tasks with their successors. A crash can leave both, but never neither.</summary>
+    public async Task ReplaceAsync(
+        IEnumerable<DurableTask> tasks, IReadOnlyList<DurableTask> successors, CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(successors.Select(task => AddAsync(task, cancellationToken)));
+        var obsolete = tasks.Select(GetKey).Except(successors.Select(GetKey));
+        await Task.WhenAll(obsolete.Select(key => store.DeleteAsync(key, cancellationToken)));
+    }
+
+    private static ObjectKey GetKey(DurableTask task) => ObjectKey.Parse(string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Prefix}{task.DueAt.ToUnixTimeMilliseconds():D14}.{task.Kind}.{task.Tenant}.{task.Id:N}"));
+
+    private static DurableTask? Parse(ObjectKey key)
+    {
+        if (key.ToString()[Prefix.Length..].Split('.') is not [{ Length: 14 } time, var kind, var tenant, var name])
+            return null;
+        if (!long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var dueAt)) return null;
+        if (!Guid.TryParseExact(name, "N", out var id)) return null;
+        return new(kind, tenant, id) { DueAt = DateTimeOffset.FromUnixTimeMilliseconds(dueAt) };
+    }
+}
