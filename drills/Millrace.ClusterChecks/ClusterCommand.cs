@@ -88,9 +88,13 @@ internal static class ClusterCommand
             if (!verdict.Passed) KeepLogs(check, options.Folder);
             return verdict.Passed;
         }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested && Directory.Exists(options.Folder))
+        catch (Exception exception) when (
+            !cancellationToken.IsCancellationRequested && Directory.Exists(options.Folder))
         {
             KeepLogs(check, options.Folder);
+
+            // The command line takes the timeout of an HTTP request for an interruption, and prints nothing.
+            if (exception is OperationCanceledException) throw new TimeoutException(exception.Message, exception);
             throw;
         }
     }
