@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -51,13 +52,27 @@ internal sealed class RegionStore : IAsyncDisposable
     }
 
     /// <summary>Counts the objects whose keys start with the prefix.</summary>
-    public async Task<int> CountAsync(string prefix, CancellationToken cancellationToken)
+    public async Task<int> CountAsync(string prefix, CancellationToken cancellationToken) =>
+        await ListAsync(prefix).CountAsync(cancellationToken);
+
+    /// <summary>Lists the objects whose keys start with the prefix.</summary>
+    public IAsyncEnumerable<S3Object> ListAsync(string prefix) =>
+        _client.Paginators.ListObjectsV2(new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix }).S3Objects;
+
+    /// <summary>Returns an object's content, or null if the object does not exist.</summary>
+    public async Task<byte[]?> ReadAsync(string key, CancellationToken cancellationToken)
     {
-        var request = new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix };
-        var count = 0;
-        await foreach (var _ in _client.Paginators.ListObjectsV2(request).S3Objects.WithCancellation(cancellationToken))
-            count++;
-        return count;
+        try
+        {
+            using var response = await _client.GetObjectAsync(Bucket, key, cancellationToken);
+            using var content = new MemoryStream();
+            await response.ResponseStream.CopyToAsync(content, cancellationToken);
+            return content.ToArray();
+        }
+        catch (AmazonS3Exception exception) when (exception.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
     }
 
     /// <inheritdoc/>

@@ -6,6 +6,9 @@ namespace Millrace.Harness.Running;
 /// <summary>Reads the settings files in packaging/etc, and changes only their paths and addresses.</summary>
 internal static class ShippedSettings
 {
+    /// <summary>An edge's cache, relative to the directory that replaces /var.</summary>
+    public const string EdgeCache = "lib/millrace-edge/pictures";
+
     /// <summary>Reads a role's settings, with its directories under /etc and /var moved.</summary>
     /// <param name="root">Root directory of the repository.</param>
     /// <param name="secrets">The directory that replaces /etc/millrace.</param>

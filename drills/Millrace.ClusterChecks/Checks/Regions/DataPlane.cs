@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Millrace.Engines;
 using Millrace.Harness.Hosts;
 using Millrace.Harness.Running;
+using Millrace.Harness.Watch;
 
 namespace Millrace.ClusterChecks.Checks.Regions;
 
@@ -37,6 +38,10 @@ internal sealed class DataPlane(EngineHost host, RegionOptions shared) : IAsyncD
 
     /// <summary>The credential with which the edges read the feed.</summary>
     public string FeedCredential { get; private set; } = "";
+
+    /// <summary>Searches the bucket and the edges' caches. The region must have been configured.</summary>
+    public TraceSearch Search => field ??= new(Engines.Store!, _roles.Take(EdgeCount).ToDictionary(
+        edge => edge.Name, edge => Path.Combine(_folder, edge.Name, ShippedSettings.EdgeCache)));
 
     private string Secrets => Path.Combine(_folder, "etc");
 

@@ -64,6 +64,21 @@ internal sealed class RegionalClient(Installation installation, byte[] photo, Ca
         if (body is null) request.Headers.Add("Prefer", "wait=20");
         else request.Content = new ByteArrayContent(body);
         if (mediaType is not null) request.Content!.Headers.ContentType = new MediaTypeHeaderValue(mediaType);
+        return await SendAsync(request, key);
+    }
+
+    public async Task<Reply> PutAsync(Uri url, string key, byte[] body)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Put, url) { Content = new ByteArrayContent(body) };
+        return await SendAsync(request, key);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _client.Dispose();
+
+    private async Task<Reply> SendAsync(HttpRequestMessage request, string key)
+    {
+        var url = request.RequestUri!;
         var reply = await _client.SendAsync(request, key, cancellationToken);
         if (reply.Status == 0) throw new HttpRequestException($"{url} did not respond: {reply.Code}");
         if (FindRegion(url) is { } region)
@@ -73,9 +88,6 @@ internal sealed class RegionalClient(Installation installation, byte[] photo, Ca
         }
         return reply;
     }
-
-    /// <inheritdoc/>
-    public void Dispose() => _client.Dispose();
 
     private string? FindRegion(Uri url) =>
         installation.Regions.FirstOrDefault(region => region.Host.Address == url.Host)?.Name;

@@ -6,7 +6,8 @@ namespace Millrace.ClusterChecks.Checks.Regions;
 
 /// <summary>
 /// One tenant uses two regions with the shipped settings. The far region is cut off from management, returns, and is
-/// then destroyed. The tenant's invoice must equal the clients' own count.
+/// then destroyed. The tenant's invoice must equal the clients' own count. Another tenant's erasures must cover both
+/// regions.
 /// </summary>
 internal sealed class RegionsCheck(Scene scene, ImageOrigin origin)
 {
@@ -18,6 +19,7 @@ internal sealed class RegionsCheck(Scene scene, ImageOrigin origin)
 
     private readonly ServingPart _serving = new(scene);
     private readonly ChangesPart _changes = new(scene, origin);
+    private readonly ErasurePart _erasures = new(scene);
     private readonly InvoicePart _invoices = new(scene);
     private readonly long _start = TimeProvider.System.GetTimestamp();
 
@@ -50,16 +52,21 @@ internal sealed class RegionsCheck(Scene scene, ImageOrigin origin)
             ConvertInBothAsync, _serving.ExpectResidencyAsync, () => _serving.ExpectJobRedirectAsync(Near, Far),
             ExpectFullLimitsInBothAsync, _changes.RevokeAsync,
             _changes.PurgeAsOperatorAsync, () => _changes.ExpectAppliedAsync(Near, Far), _changes.PrepareAsync);
+        await RunPhaseAsync(
+            $"a tenant erases photos, also after leaving {Far.Name}", _erasures.EraseInBothAsync,
+            _erasures.EraseInExcludedRegionAsync, _erasures.PrepareCutAsync);
         var cut = scene.DelayAsync(CutDuration);
         await RunPhaseAsync(
             $"{Far.Name} is cut off from management, and one of its edges restarts", Installation.CutOffFarRegionAsync,
             _changes.RevokeAsync, _changes.PurgeAsTenantAsync, () => _changes.ExpectAppliedAsync(Near),
             () => Far.RestartEdgeAsync(scene.Cancellation), ConvertInBothAsync, _serving.ExpectResidencyAsync,
             () => _serving.ExpectJobRedirectAsync(Far, Near), ExpectFullLimitsInBothAsync,
-            _invoices.EndHourInNearRegionAsync, () => cut, () => _changes.ExpectNotAppliedAsync(Far));
+            _erasures.ExpectWaitingAsync, _invoices.EndHourInNearRegionAsync, () => cut,
+            () => _changes.ExpectNotAppliedAsync(Far));
         await RunPhaseAsync(
             $"{Far.Name} returns", Installation.ReconnectFarRegionAsync, () => _changes.ExpectAppliedAsync(Far),
-            () => Task.WhenAll(ConvertInBothAsync(), scene.DelayAsync(LongPoll)), ExpectFullLimitsInBothAsync);
+            () => Task.WhenAll(ConvertInBothAsync(), scene.DelayAsync(LongPoll)), ExpectFullLimitsInBothAsync,
+            _erasures.ExpectResumedAsync);
         await RunPhaseAsync("the first hour is sealed", _invoices.EndHourInFarRegionAsync, ConvertInBothAsync);
         await RunPhaseAsync(
             $"{Far.Name} is lost for good",

@@ -7,7 +7,8 @@ namespace Millrace.ClusterChecks.Checks.Regions;
 /// <param name="Global">Uses both regions.</param>
 /// <param name="Resident">Is restricted to the near region.</param>
 /// <param name="Publisher">Serves the origin's image by URL.</param>
-internal sealed record Tenants(Account Global, Account Resident, Account Publisher)
+/// <param name="Marketplace">Stores originals in both regions, and erases them.</param>
+internal sealed record Tenants(Account Global, Account Resident, Account Publisher, Account Marketplace)
 {
     /// <summary>The plan's rate limit and burst size.</summary>
     public const int RequestsPerSecond = 20;
@@ -22,12 +23,16 @@ internal sealed record Tenants(Account Global, Account Resident, Account Publish
         var tenants = new Tenants(
             await CreateAccountAsync(management, "global", [], cancellationToken),
             await CreateAccountAsync(management, "resident", [installation.Near.Name], cancellationToken),
-            await CreateAccountAsync(management, "publisher", [], cancellationToken));
-        var path = $"/admin/v1/tenants/{tenants.Publisher.Tenant}/";
+            await CreateAccountAsync(management, "publisher", [], cancellationToken),
+            await CreateAccountAsync(management, "marketplace", [], cancellationToken));
+        var path = $"/admin/v1/tenants/{tenants.Publisher.Tenant}/sources";
         var source = new JsonObject { ["scheme"] = image.Scheme, ["host"] = image.Host, ["port"] = image.Port };
-        await management.PutAsync(
-            path + "sources", new JsonObject { ["sources"] = new JsonArray(source) }, cancellationToken);
-        await management.PutAsync(path + "pictures", new JsonObject { ["unsigned"] = true }, cancellationToken);
+        await management.PutAsync(path, new JsonObject { ["sources"] = new JsonArray(source) }, cancellationToken);
+        foreach (var account in new[] { tenants.Publisher, tenants.Marketplace })
+        {
+            var unsigned = new JsonObject { ["unsigned"] = true };
+            await management.PutAsync($"/admin/v1/tenants/{account.Tenant}/pictures", unsigned, cancellationToken);
+        }
         return tenants;
     }
 
