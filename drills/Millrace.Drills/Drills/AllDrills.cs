@@ -1,3 +1,4 @@
+using Millrace.Drills.Erasure;
 using Millrace.Drills.Running;
 using Millrace.Drills.Soak;
 
@@ -15,7 +16,7 @@ internal static class AllDrills
         .. QueueDrills.All, .. DiskDrills.All, .. RoleDrills.All, .. IdentityDrills.All,
         .. PoisonDrills.All, .. LoadDrills.All, .. ClientDrills.All, .. UsageDrills.All, .. WebhookDrills.All,
         .. ImageUrlDrills.All, SlowTransferDrill.Drill, BystanderDrill.Drill, .. HeavyLoadDrills.All,
-        BillingDrill.Drill, .. MixDrill.All, .. SoakDrill.All,
+        ErasureDrill.Drill, BillingDrill.Drill, .. MixDrill.All, .. SoakDrill.All,
     ];
 
     /// <summary>Returns the drill with the given name, or null if there is none.</summary>
