@@ -127,6 +127,19 @@ public sealed class HttpIdentityFeedTests : IDisposable
         Assert.Equal((1, 2), (silent.Calls, server.Calls));
     }
 
+    // The handshake gets no response, as if its packets were dropped. The fake clock leaves only the connect timeout.
+    [Fact]
+    public async Task Request_WhenFirstAddressDoesNotConnectInTime_UsesNext()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
+        using var feed = FeedServer.Client(
+            _folder, new FakeTimeProvider(), $"https://{silent.LocalEndpoint}", server.Address);
+
+        Assert.Equal(3, (await feed.FindKeyAsync(Edge, Accounts.Hash(0), Cancel)).Count);
+    }
+
     [Fact]
     public async Task Request_WhenAllAddressesAreDown_Throws()
     {

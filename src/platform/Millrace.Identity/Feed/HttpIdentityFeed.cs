@@ -246,7 +246,8 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
             throw FailOver(
                 $"The request to the management service at {address} failed: {exception.Message}", exception);
         }
-        catch (OperationCanceledException exception) when (silence.IsTimedOut)
+        catch (OperationCanceledException exception)
+            when (silence.IsTimedOut || exception.InnerException is TimeoutException)
         {
             throw FailOver($"The request to the management service at {address} timed out.", exception);
         }
