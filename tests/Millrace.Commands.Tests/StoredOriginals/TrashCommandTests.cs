@@ -133,6 +133,20 @@ public sealed class TrashCommandTests(ShopServer server) : IDisposable
         Assert.Equal(TimeSpan.FromMinutes(90), (await _shop.Originals.Trash.GetStatusAsync(Cancel)).Keep);
     }
 
+    [Fact]
+    public async Task Keep_InAScript_DeletesEntriesOnlyWithYes()
+    {
+        await _shop.StoreAsync("a.jpg");
+        await _shop.Originals.DeleteAsync("a.jpg", Cancel);
+
+        await _shop.RunAsync(0, "trash", "keep", "1d");
+        Assert.Contains("--yes", await _shop.RunAsync(1, "trash", "keep", "0s"));
+        Assert.Single(await ListAsync());
+
+        Assert.Equal("0s\n", await _shop.RunAsync(0, "trash", "keep", "0s", "--yes"));
+        Assert.Empty(await ListAsync());
+    }
+
     private async Task<JsonArray> ListAsync(params string[] options) =>
         JsonNode.Parse(await _shop.RunAsync(0, ["trash", "list", "--json", .. options]))!.AsArray();
 }

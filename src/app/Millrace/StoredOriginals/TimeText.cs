@@ -41,7 +41,7 @@ internal static class TimeText
     public static string Format(TimeSpan period)
     {
         var seconds = (long)period.TotalSeconds;
-        var unit = Units.First(unit => seconds % unit.Seconds == 0);
+        var unit = seconds == 0 ? Units[^1] : Units.First(unit => seconds % unit.Seconds == 0);
         return $"{seconds / unit.Seconds}{unit.Suffix}";
     }
 

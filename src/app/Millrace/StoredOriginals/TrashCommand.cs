@@ -71,7 +71,8 @@ internal static class TrashCommand
                 call.PrintIfDryRun("delete", entry.Original.Path);
             return ExitCode.Done;
         }
-        await ConfirmLossAsync(call, filter);
+        if (DeletionGuard.CanAsk(call) && await DescribeLossAsync(call, filter) is { } loss)
+            await DeletionGuard.ConfirmAsync(call, loss);
         var deleted = await call.Retrying.Trash.EmptyAsync(filter, call.Cancel);
         Console.Out.WriteLine($"Permanently deleted {deleted} entries of the trash.");
         return ExitCode.Done;
@@ -83,7 +84,7 @@ internal static class TrashCommand
         {
             if (period > OriginalTrash.KeepMax)
                 return ServerConnection.Reject($"The period can be at most {TimeText.Format(OriginalTrash.KeepMax)}.");
-            await ConfirmLossAsync(call, new() { Until = TimeProvider.System.GetUtcNow() - period });
+            await ConfirmPeriodAsync(call, period);
             await call.Originals.Trash.SetKeepAsync(period, call.Cancel);
             if (period > TimeSpan.Zero && period < TimeSpan.FromHours(1))
                 Console.Error.WriteLine("millrace: warning: entries now expire within an hour. Write days as in 30d.");
@@ -96,20 +97,30 @@ internal static class TrashCommand
         return ExitCode.Done;
     }
 
-    private static async Task ConfirmLossAsync(OriginalsConnection call, TrashFilter lost)
+    // Unlike 'empty', this command does not say that it deletes, so a script must confirm it too.
+    private static async Task ConfirmPeriodAsync(OriginalsConnection call, TimeSpan period)
     {
-        if (!DeletionGuard.CanAsk(call)) return;
-        string consequence;
+        if (call.Parsed.GetValue(DeletionGuard.Yes) || period == OriginalTrash.KeepMax) return;
+
+        // A trash that is turned off also loses the entries that are in the future of this computer's clock.
+        DateTimeOffset? until = period == TimeSpan.Zero ? null : TimeProvider.System.GetUtcNow() - period;
+        if (await DescribeLossAsync(call, new() { Until = until }) is not { } loss) return;
+        if (!DeletionGuard.CanAsk(call))
+            throw new RequestRejectedException($"{loss} Nothing was changed. To confirm this, add --yes.");
+        await DeletionGuard.ConfirmAsync(call, loss);
+    }
+
+    // Returns null if no entry is selected.
+    private static async Task<string?> DescribeLossAsync(OriginalsConnection call, TrashFilter lost)
+    {
         try
         {
             var count = await call.Originals.Trash.ListAsync(lost, call.Cancel).CountAsync(call.Cancel);
-            if (count == 0) return;
-            consequence = $"{count} entries of the trash will be deleted permanently.";
+            return count == 0 ? null : $"{count} entries of the trash would be deleted permanently.";
         }
         catch (MillraceException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {
-            consequence = "The API key cannot count the entries of the trash that will be deleted permanently.";
+            return "The API key cannot count the entries of the trash that would be deleted permanently.";
         }
-        await DeletionGuard.ConfirmAsync(call, consequence);
     }
 }
