@@ -12,27 +12,36 @@ internal static class IndexObjects
         this IObjectStore store, ObjectKey key, JsonTypeInfo<T> type, CancellationToken cancellationToken)
     {
         await using var found = await store.GetAsync(key, null, cancellationToken);
+        if (found is null) return default;
+        var bytes = new byte[found.Head.Length];
+        await found.Content.ReadExactlyAsync(bytes, cancellationToken);
         try
         {
-            return found is null
-                ? default
-                : await JsonSerializer.DeserializeAsync(found.Content, type, cancellationToken);
+            return JsonSerializer.Deserialize(bytes, type);
         }
         catch (JsonException exception)
         {
-            throw new ObjectStoreException(
-                ObjectStoreFault.Broken, $"The object '{key}' is corrupt. Restore it from a backup.", exception);
+            throw Damaged(key, exception);
         }
     }
 
     public static Task<PutOutcome> WriteJsonAsync<T>(
         this IObjectStore store, ObjectKey key, T value, JsonTypeInfo<T> type, PutMode mode,
-        CancellationToken cancellationToken) =>
-        store.PutAsync(key, JsonSerializer.SerializeToUtf8Bytes(value, type), mode, cancellationToken);
+        CancellationToken cancellationToken)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(value, type);
+        return store.PutAsync(key, json, mode, cancellationToken);
+    }
 
     /// <summary>Creates the exception for an object that the index refers to but that does not exist.</summary>
     public static ObjectStoreException Missing(ObjectKey key) => new(
         ObjectStoreFault.Broken,
         $"The object '{key}' is missing. Restore it from a backup, and check that no lifecycle rule deletes objects "
-        + "under originals/.");
+        + "under originals/.")
+    {
+        IsMissing = true,
+    };
+
+    private static ObjectStoreException Damaged(ObjectKey key, Exception? inner) =>
+        ObjectStoreException.ForDamage(key, $"The object '{key}' is damaged. Restore it from a backup.", inner);
 }

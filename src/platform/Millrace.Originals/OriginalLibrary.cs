@@ -78,8 +78,13 @@ public sealed class OriginalLibrary
         string tenant, StoredOriginal original, ByteRange? range, CancellationToken cancellationToken)
     {
         var key = OriginalKeys.Content(tenant, original.Version);
-        var file = await Store.GetAsync(key, range, cancellationToken) ?? throw IndexObjects.Missing(key);
-        return range is null ? new(file.Head, new VerifyingStream(file.Content, tenant, original)) : file;
+        if (await Store.GetAsync(key, range, cancellationToken) is { } file)
+            return range is null ? new(file.Head, new VerifyingStream(file.Content, tenant, original)) : file;
+
+        // The file is not lost if it has been replaced and collected in the meantime.
+        var current = await FindAsync(tenant, original.Path, cancellationToken);
+        var missing = IndexObjects.Missing(key);
+        throw current?.Version == original.Version ? ObjectStoreException.ForDamage(key, missing.Message) : missing;
     }
 
     /// <summary>Reads the file of an original that was found recently into memory, and verifies its hash.</summary>
@@ -95,18 +100,20 @@ public sealed class OriginalLibrary
     public async Task<string?> FindDamageAsync(
         string tenant, StoredOriginal original, CancellationToken cancellationToken)
     {
-        try
-        {
-            await using var file = await OpenAsync(tenant, original, null, cancellationToken);
-            await file.Content.CopyToAsync(Stream.Null, cancellationToken);
-            return null;
-        }
-        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
-        {
-            // The file is not damaged if it has been replaced and collected in the meantime.
-            var current = await FindAsync(tenant, original.Path, cancellationToken);
-            return current?.Version == original.Version ? exception.Message : null;
-        }
+        if (await FindReadFailureAsync(tenant, original, cancellationToken) is not { } failure) return null;
+
+        // The file is not damaged if it has been replaced and collected in the meantime.
+        var current = await FindAsync(tenant, original.Path, cancellationToken);
+        return current?.Version == original.Version ? failure : null;
+    }
+
+    /// <summary>Reads the file of a trash entry. Returns a description of its damage, or null.</summary>
+    public async Task<string?> FindDamageAsync(
+        string tenant, TrashedOriginal entry, CancellationToken cancellationToken)
+    {
+        if (await FindReadFailureAsync(tenant, entry.Original, cancellationToken) is not { } failure) return null;
+        var current = await Trash.ListAsync(tenant, new() { Id = entry.Id }, cancellationToken);
+        return current.Entries.Count > 0 ? failure : null;
     }
 
     /// <summary>Returns whether the file of an original exists and has the right size, without reading it.</summary>
@@ -205,9 +212,36 @@ public sealed class OriginalLibrary
     public Task ReleaseGarbageAsync(string tenant) => _garbage.ReleaseAllAsync(tenant, grace: null);
 
     private async ValueTask<StoredOriginal?> ResolveAsync(
-        string tenant, IndexCommit commit, string path, CancellationToken cancellationToken) =>
-        await _tree.FindAsync(tenant, commit.Root, path, cancellationToken)
-        ?? await _tree.FindAsync(tenant, commit.Root, OriginalPath.Normalize(path), cancellationToken);
+        string tenant, IndexCommit commit, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _tree.FindAsync(tenant, commit.Root, path, cancellationToken)
+                ?? await _tree.FindAsync(tenant, commit.Root, OriginalPath.Normalize(path), cancellationToken);
+        }
+        catch (ObjectStoreException exception) when (exception.IsMissing)
+        {
+            // A missing node is lost only if no later commit has made it garbage.
+            var latest = await _latest.ReadAsync(tenant, cancellationToken);
+            if (latest.Number != commit.Number) throw;
+            throw ObjectStoreException.ForDamage(null, exception.Message);
+        }
+    }
+
+    private async Task<string?> FindReadFailureAsync(
+        string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var file = await OpenAsync(tenant, original, null, cancellationToken);
+            await file.Content.CopyToAsync(Stream.Null, cancellationToken);
+            return null;
+        }
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Broken)
+        {
+            return exception.Message;
+        }
+    }
 
     private OriginalChange CreateChange(OriginalUpload upload, WriteConditions conditions)
     {

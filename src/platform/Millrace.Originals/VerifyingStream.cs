@@ -23,8 +23,8 @@ internal sealed class VerifyingStream(Stream content, string tenant, StoredOrigi
         if (count > 0 && _position < Length) return count;
         return Convert.ToHexStringLower(_hash.GetCurrentHash()) == original.Sha256
             ? count
-            : throw new ObjectStoreException(
-                ObjectStoreFault.Broken,
+            : throw ObjectStoreException.ForDamage(
+                OriginalLibraries.GetContentKey(tenant, original),
                 $"The original '{original.Path}' of tenant {tenant} does not match its hash. Upload it again, or "
                 + "restore it from a backup.");
     }

@@ -54,7 +54,7 @@ public sealed class LockedDatabase : IDisposable
 
     /// <summary>Returns the operator message for a database that is corrupted or unusable.</summary>
     public static string DescribeError(string path, SqliteException exception) =>
-        exception.SqliteErrorCode is SQLitePCL.raw.SQLITE_CORRUPT or SQLitePCL.raw.SQLITE_NOTADB
+        exception.IsDamage()
             ? $"{path} is corrupted ({exception.Message}). Move this file and the {Path.GetFileName(path)}-wal and "
                 + "-shm files to another directory, then restart the service to create an empty database. To salvage "
                 + "data from the old file, run 'sqlite3 FILE .recover'."

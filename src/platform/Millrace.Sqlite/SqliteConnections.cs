@@ -66,6 +66,25 @@ public static class SqliteConnections
     public static long GetFreeBytes(this SqliteConnection connection) =>
         connection.QueryInt64("PRAGMA freelist_count") * PageBytes;
 
+    /// <summary>Reads the whole database, including its indexes. Describes the first damage, or returns null.</summary>
+    public static string? FindDamage(this SqliteConnection connection)
+    {
+        try
+        {
+            using var check = new Statement(connection, "PRAGMA integrity_check(1)");
+            var result = check.Query(row => row.GetString(0))[0];
+            return result == "ok" ? null : result.ReplaceLineEndings(" ");
+        }
+        catch (SqliteException exception) when (exception.IsDamage())
+        {
+            return exception.Message;
+        }
+    }
+
+    /// <summary>Returns whether an error means that the database file is damaged.</summary>
+    public static bool IsDamage(this SqliteException exception) =>
+        exception.SqliteErrorCode is SQLitePCL.raw.SQLITE_CORRUPT or SQLitePCL.raw.SQLITE_NOTADB;
+
     /// <summary>Returns whether a transaction is open.</summary>
     public static bool IsInTransaction(this SqliteConnection connection) =>
         SQLitePCL.raw.sqlite3_get_autocommit(connection.Handle) == 0;

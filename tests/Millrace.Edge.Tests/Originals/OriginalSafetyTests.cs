@@ -108,6 +108,6 @@ public sealed class OriginalSafetyTests
         server.Store.Set(ObjectKey.Parse(key), FakeImages.Png(2, bytes: length));
 
         Assert.Equal("500 original-corrupt", (await server.SendAsync("GET", One)).Outcome);
-        Assert.Equal(502, (await server.ViewAsync("a")).Status);
+        Assert.Equal("500 original-corrupt", (await server.ViewAsync("a")).Outcome);
     }
 }

@@ -25,10 +25,11 @@ internal static class ObjectStores
         {
             case "s3":
                 builder.Services.AddS3ObjectStore();
-                AddReadiness(builder.Services);
+                AddReadiness<StorageHealth>(builder.Services, health => health.NotReadyReason);
                 return true;
             case "files":
                 builder.Services.AddFileObjectStore();
+                AddReadiness<FileObjectStore>(builder.Services, store => store.DatabaseDamage);
                 return true;
             case "":
                 return false;
@@ -59,9 +60,9 @@ internal static class ObjectStores
         return location;
     }
 
-    // Only S3 needs a readiness check. If the file store is unusable, the process does not start.
-    private static void AddReadiness(IServiceCollection services) =>
-        services.AddSingleton<IReadinessCheck, StoreReadiness>();
+    private static void AddReadiness<T>(IServiceCollection services, Func<T, string?> getReason)
+        where T : notnull => services.AddSingleton<IReadinessCheck>(
+            provider => new StoreReadiness<T>(provider.GetRequiredService<T>(), getReason));
 
     private static string GetKind(IConfiguration settings)
     {
@@ -70,10 +71,10 @@ internal static class ObjectStores
         return string.IsNullOrEmpty(settings[FolderSetting]) ? "" : "files";
     }
 
-    private sealed class StoreReadiness(StorageHealth health) : IReadinessCheck
+    private sealed class StoreReadiness<T>(T source, Func<T, string?> getReason) : IReadinessCheck
     {
         public string? NotReadyReason =>
-            health.NotReadyReason is { } reason ? "The object store is not ready: " + reason : null;
+            getReason(source) is { } reason ? "The object store is not ready: " + reason : null;
 
         public bool IsShared => true;
     }

@@ -10,6 +10,19 @@ public sealed class ObjectStoreException(ObjectStoreFault fault, string message,
 
     /// <summary>The object's storage class if the fault is <see cref="ObjectStoreFault.Archived"/>.</summary>
     public string? StorageClass { get; init; }
+
+    /// <summary>Whether an object that another one refers to was absent. A cleanup may have deleted both.</summary>
+    public bool IsMissing { get; init; }
+
+    /// <summary>Whether stored data is known to be damaged or lost, so that no retry can succeed.</summary>
+    public bool IsDamage { get; private init; }
+
+    /// <summary>The damaged object, or null if the damage is not confined to a known object.</summary>
+    public ObjectKey? DamagedKey { get; private init; }
+
+    /// <summary>Creates the exception for stored data that is known to be damaged or lost.</summary>
+    public static ObjectStoreException ForDamage(ObjectKey? key, string message, Exception? inner = null) =>
+        new(ObjectStoreFault.Broken, message, inner) { IsDamage = true, DamagedKey = key };
 }
 
 /// <summary>The category of an object store failure.</summary>

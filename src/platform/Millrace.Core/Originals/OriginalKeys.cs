@@ -64,10 +64,12 @@ public static class OriginalKeys
     public static bool IsIndex(ObjectKey key)
     {
         var text = key.ToString();
-        if (text.StartsWith("originals/", StringComparison.Ordinal))
-            return text.Split('/') is not [_, _, "contents", _];
+        if (text.StartsWith("originals/", StringComparison.Ordinal)) return !IsContent(key);
         return text.StartsWith(Changes, StringComparison.Ordinal) || text.StartsWith(Trash, StringComparison.Ordinal);
     }
+
+    /// <summary>Returns whether a key is a result of <see cref="Content"/>.</summary>
+    public static bool IsContent(ObjectKey key) => key.ToString().Split('/') is ["originals", _, "contents", _];
 
     /// <summary>Parses the result of <see cref="Change"/>. Returns null for any other key.</summary>
     public static (string Tenant, Guid Id)? ParseChange(ObjectKey key) =>

@@ -55,6 +55,9 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
 
     public long? FreeBytes => _space.FreeBytes;
 
+    /// <summary>Says what to do about damage that this process has found in the database, or is null.</summary>
+    public string? DatabaseDamage => _database.Damage;
+
     /// <summary>Returns whether a store has been created with these settings.</summary>
     public static bool Exists(FileObjectStoreOptions options) =>
         options.Folder.Length > 0
@@ -71,6 +74,11 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
                 + "does not list. If the database was replaced by an older copy, stop the server and put the newer one "
                 + "back, which also returns the files. A few files can remain from a crash, and can be deleted.";
     }
+
+    /// <summary>Reads the whole database, which has no time limit, and sets <see cref="DatabaseDamage"/>.</summary>
+    public Task VerifyDatabaseAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(
+        () => _database.Verify(cancellationToken), cancellationToken, TaskCreationOptions.LongRunning,
+        TaskScheduler.Default);
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
@@ -216,15 +224,16 @@ public sealed class FileObjectStore : IObjectStore, IDisposable
         {
             if (_database.Read(table => table.Read(key)) is not { } row) return null;
             var (offset, length) = row.Head.Clamp(range);
+            if (row.File is null && row.Bytes?.Length != row.Head.Length)
+                throw ObjectStoreException.ForDamage(key, $"The row of '{key}' is damaged. Restore it from a backup.");
             if (row.Bytes is { } bytes)
                 return new StoredObject(row.Head, new MemoryStream(bytes, (int)offset, (int)length, writable: false));
             if (_files.Open(row.File!) is { } file)
-                return new StoredObject(row.Head, FileRangeStream.Open(file, $"{key}", offset, length, _disk));
+                return new StoredObject(row.Head, FileRangeStream.Open(file, key, offset, length, _disk));
             _files.BringBack(row.File!);
         }
-        throw new ObjectStoreException(
-            ObjectStoreFault.Broken,
-            $"The content file of '{key}' is missing from '{_options.Folder}'. Restore it from a backup.");
+        throw ObjectStoreException.ForDamage(
+            key, $"The content file of '{key}' is missing from '{_options.Folder}'. Restore it from a backup.");
     }
 
     // The bytes are the space that must be free beyond the reserve.

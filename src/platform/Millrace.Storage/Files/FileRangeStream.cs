@@ -11,7 +11,7 @@ internal sealed class FileRangeStream : SequentialReadStream
     private const int BufferBytes = 512 * 1024;
 
     private readonly SafeFileHandle _file;
-    private readonly string _name;
+    private readonly ObjectKey _key;
     private readonly long _offset;
     private readonly long _length;
     private readonly DiskThreads _disk;
@@ -19,15 +19,15 @@ internal sealed class FileRangeStream : SequentialReadStream
     private byte[]? _buffer;
     private long _position;
 
-    private FileRangeStream(SafeFileHandle file, string name, long offset, long length, DiskThreads disk) =>
-        (_file, _name, _offset, _length, _disk) = (file, name, offset, length, disk);
+    private FileRangeStream(SafeFileHandle file, ObjectKey key, long offset, long length, DiskThreads disk) =>
+        (_file, _key, _offset, _length, _disk) = (file, key, offset, length, disk);
 
     /// <summary>Opens the stream. Call this on a disk thread, because small ranges are read immediately.</summary>
     /// <param name="file">The file handle. The stream takes ownership of it.</param>
-    /// <param name="name">The object key, for error messages.</param>
-    public static FileRangeStream Open(SafeFileHandle file, string name, long offset, long length, DiskThreads disk)
+    /// <param name="key">The object key, for error messages.</param>
+    public static FileRangeStream Open(SafeFileHandle file, ObjectKey key, long offset, long length, DiskThreads disk)
     {
-        var range = new FileRangeStream(file, name, offset, length, disk);
+        var range = new FileRangeStream(file, key, offset, length, disk);
         if (length > BufferBytes) return range;
         var whole = ArrayPool<byte>.Shared.Rent((int)length);
         if (RandomAccess.Read(file, whole.AsSpan(0, (int)length), offset) == length) range._preloaded = whole;
@@ -68,7 +68,7 @@ internal sealed class FileRangeStream : SequentialReadStream
         }
         catch (IOException exception) when (exception is not ObjectStoreException)
         {
-            throw DiskFailure.From(exception, $"read '{_name}'");
+            throw DiskFailure.From(exception, $"read '{_key}'");
         }
     }
 
@@ -96,8 +96,8 @@ internal sealed class FileRangeStream : SequentialReadStream
     {
         if (read == 0)
         {
-            throw new ObjectStoreException(
-                ObjectStoreFault.Broken, $"The content file of '{_name}' was truncated while it was being read.");
+            throw ObjectStoreException.ForDamage(
+                _key, $"The content file of '{_key}' is truncated. Restore it from a backup.");
         }
         _position += read;
         return read;

@@ -26,6 +26,7 @@ public static class FileStoreServices
         services.AddSingleton<IObjectStore>(
             provider => provider.WithMetrics(provider.GetRequiredService<FileObjectStore>()));
         services.AddHostedService<OrphanSweepService>();
+        services.AddHostedService<DatabaseCheckService>();
         return services;
     }
 

@@ -18,6 +18,7 @@ internal sealed class ObjectDatabase : IDisposable
     private readonly TimeSpan _timeout;
     private readonly ConcurrentBag<ObjectTable> _idle = [];
     private volatile bool _isDisposed;
+    private volatile string? _damage;
 
     /// <summary>Opens the database, creating it if necessary.</summary>
     /// <param name="timeout">How long to wait for another process's write lock.</param>
@@ -44,6 +45,18 @@ internal sealed class ObjectDatabase : IDisposable
             EnableShrinking(table.Connection, isNew: version == 0);
             return version;
         });
+    }
+
+    /// <summary>Describes the damage that this process has found in the database, or is null.</summary>
+    public string? Damage => _damage;
+
+    /// <summary>Reads the whole database, and sets <see cref="Damage"/> if it finds any.</summary>
+    public void Verify(CancellationToken cancellationToken)
+    {
+        using var table = Open();
+        using var interruption =
+            cancellationToken.Register(() => SQLitePCL.raw.sqlite3_interrupt(table.Connection.Handle));
+        if (TranslateErrors(table.Connection.FindDamage) is { } detail) RecordDamage(detail);
     }
 
     /// <summary>Runs a query on a pooled connection. Supports any number of concurrent callers.</summary>
@@ -81,10 +94,7 @@ internal sealed class ObjectDatabase : IDisposable
     {
         SQLitePCL.raw.SQLITE_FULL =>
             new(ObjectStoreFault.Full, $"The disk that contains {_path} is full. Free up disk space.", exception),
-        SQLitePCL.raw.SQLITE_CORRUPT or SQLitePCL.raw.SQLITE_NOTADB => new(
-            ObjectStoreFault.Broken,
-            $"{_path} is corrupt ({exception.Message}). Restore it from a backup, or run "
-            + "'sqlite3 FILE .recover' to extract the readable data.", exception),
+        _ when exception.IsDamage() => ObjectStoreException.ForDamage(null, RecordDamage(exception.Message), exception),
         SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN or SQLitePCL.raw.SQLITE_PERM => new(
             ObjectStoreFault.Refused,
             $"Cannot access {_path}: {exception.Message}. Grant this user write permission.", exception),
@@ -112,6 +122,10 @@ internal sealed class ObjectDatabase : IDisposable
             // A lack of temporary space must not prevent startup. The file is unchanged, and the next start retries.
         }
     }
+
+    private string RecordDamage(string detail) =>
+        _damage = $"{_path} is damaged ({detail}). Stop the server and restore a backup, or run 'sqlite3 FILE "
+            + ".recover' to extract the readable data.";
 
     private ObjectTable OpenTable()
     {

@@ -263,6 +263,7 @@ internal sealed partial class JobAcceptance(
     {
         LogNotAccepted(id, exception);
         if (exception is QueueFailedException) return CreateQueueProblem(ProblemKinds.QueueUnavailable);
+        if (OriginalProblems.FromLastingFailure(exception) is { } lasting) return lasting;
         var kind = exception switch
         {
             ObjectStoreException { Fault: ObjectStoreFault.Full } => ProblemKinds.StoreFull,

@@ -56,7 +56,7 @@ internal static class JobOperations
             Content = JsonContent(DescribeRequest(document)).Concat(ConvertOperations.DescribeBody().Content!)
                 .ToDictionary(),
         },
-        Problems = ProblemKinds.WithStatus(400, 403, 404, 408, 409, 413, 415, 422, 503),
+        Problems = ProblemKinds.WithStatus(400, 403, 404, 408, 409, 413, 415, 422, 500, 503),
     };
 
     public static Operation ListJobs => new(
@@ -113,7 +113,8 @@ internal static class JobOperations
             NamedSourceEndpoint.Parameter, "original:///PATH, upload:ID, or the URL of an allowed source.",
             isRequired: true)),
         Body = null,
-        Problems = upload.Problems.Union([.. ProblemKinds.ForNamedSource, ProblemKinds.StoreUnavailable]),
+        Problems = upload.Problems.Union(
+            [.. ProblemKinds.ForNamedSource, ProblemKinds.StoreUnavailable, OriginalProblems.StoreDamaged]),
     };
 
     private static Response Job(int status, string description) => new(status, description, typeof(JobDto));

@@ -49,7 +49,7 @@ internal sealed class NamedSourceEndpoint(ConvertEndpoint convert, NamedSourceRe
         }
         catch (Exception exception) when (ApiErrorHandler.IsStoreFailure(exception))
         {
-            return OriginalProblems.FromArchive(exception) ?? ApiErrorHandler.StoreUnavailable;
+            return OriginalProblems.FromLastingFailure(exception) ?? ApiErrorHandler.StoreUnavailable;
         }
     }
 }

@@ -22,7 +22,7 @@ internal static class OriginalOperations
     private static readonly ProblemKind[] CommonProblems =
     [
         ProblemKinds.BadParameter, ProblemKinds.TenantSuspended, ProblemKinds.RegionNotAllowed,
-        ProblemKinds.RateLimited, ProblemKinds.StoreUnavailable,
+        ProblemKinds.RateLimited, ProblemKinds.StoreUnavailable, OriginalProblems.StoreDamaged,
     ];
 
     private static readonly ProblemKind[] KeyProblems =
@@ -163,7 +163,7 @@ internal static class OriginalOperations
         [
             .. LookupProblems, ProblemKinds.LaneNotAllowed, ProblemKinds.IdempotencyMismatch,
             OriginalProblems.ReplacingTooFast, OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull,
-            .. CommonProblems,
+            OriginalProblems.Corrupt, .. CommonProblems,
         ],
     };
 

@@ -54,7 +54,7 @@ internal sealed partial class ApiErrorHandler(
         catch (Exception e) when (!context.Response.HasStarted && IsStoreFailure(e))
         {
             LogStoreAway(context.TraceIdentifier, e);
-            await RejectAsync(context, kind, OriginalProblems.FromArchive(e) ?? StoreUnavailable);
+            await RejectAsync(context, kind, OriginalProblems.FromLastingFailure(e) ?? StoreUnavailable);
         }
     }
 
@@ -71,6 +71,6 @@ internal sealed partial class ApiErrorHandler(
     [LoggerMessage(3053, LogLevel.Debug, "Request {Request} was rejected with {Code}.")]
     private partial void LogRefused(string code, string request);
 
-    [LoggerMessage(3054, LogLevel.Warning, "Request {Request} failed because the object store is unavailable.")]
+    [LoggerMessage(3054, LogLevel.Warning, "Request {Request} failed in the object store.")]
     private partial void LogStoreAway(string request, Exception exception);
 }

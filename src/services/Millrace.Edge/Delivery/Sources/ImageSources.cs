@@ -125,7 +125,7 @@ internal sealed partial class ImageSources(
         catch (Exception exception) when (exception is IOException || ContentDecoder.IsFailure(exception))
         {
             LogUnreadable(store.Scheme, exception);
-            var problem = OriginalProblems.FromArchive(exception) ?? SourceProblems.Unreadable(store.IsLocal);
+            var problem = OriginalProblems.FromLastingFailure(exception) ?? SourceProblems.Unreadable(store.IsLocal);
             return new SourceFetchResult.Failed(problem, SourceFailure.Unavailable);
         }
     }

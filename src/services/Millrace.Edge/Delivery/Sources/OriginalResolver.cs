@@ -38,7 +38,7 @@ internal sealed partial class OriginalResolver(
         catch (ObjectStoreException exception)
         {
             LogUnreadable(caller.Tenant, exception.Message);
-            if (OriginalProblems.FromArchive(exception) is { } archived) return archived;
+            if (OriginalProblems.FromLastingFailure(exception) is { } lasting) return lasting;
             return Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay };
         }
     }

@@ -1,4 +1,5 @@
 using Millrace.Core.Objects;
+using Millrace.Core.Originals;
 
 namespace Millrace.Edge.Http.Problems;
 
@@ -58,16 +59,24 @@ internal static class OriginalProblems
         "The stored file has been moved to an archive",
         "Ask the operator to restore it to a storage class that can be read immediately.");
 
+    public static ProblemKind StoreDamaged { get; } = new(500, "store-damaged",
+        "Data in the object store is damaged",
+        "A retry does not help. Ask the operator to restore a backup. The server's log names the damage.");
+
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
         NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt, TrashLimitExceeded,
-        Archived, .. TusProblems.All,
+        Archived, StoreDamaged, .. TusProblems.All,
     ];
 
     /// <summary>Returns the error for a store failure that no retry can fix, or null for any other failure.</summary>
-    public static Problem? FromArchive(Exception exception) =>
-        exception is ObjectStoreException { Fault: ObjectStoreFault.Archived } archived
-            ? Problem.Create(Archived, $"The file is in the storage class {archived.StorageClass}.")
-            : null;
+    public static Problem? FromLastingFailure(Exception exception) => (exception as ObjectStoreException) switch
+    {
+        { Fault: ObjectStoreFault.Archived } archived =>
+            Problem.Create(Archived, $"The file is in the storage class {archived.StorageClass}."),
+        { DamagedKey: { } key } when OriginalKeys.IsContent(key) => Problem.Create(Corrupt),
+        { IsDamage: true } => Problem.Create(StoreDamaged),
+        _ => null,
+    };
 }

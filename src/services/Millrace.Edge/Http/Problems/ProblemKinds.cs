@@ -386,5 +386,6 @@ public static class ProblemKinds
         All.Where(kind => statuses.Contains(kind.Status));
 
     /// <summary>The errors of a request that names its source.</summary>
-    public static ProblemKind[] ForNamedSource => [SourceRefused, SourceNotFound, SourceFailed, SourceTimedOut];
+    public static ProblemKind[] ForNamedSource =>
+        [SourceRefused, SourceNotFound, SourceFailed, SourceTimedOut, OriginalProblems.Corrupt];
 }
