@@ -9,11 +9,11 @@ internal static partial class HistoryRules
     private static readonly string[] StoredFormatReaders =
     [
         "BackupLineage.cs", "CacheFile.cs", "DataDirectory.cs", "DataStoreCheck.cs", "DynamoItems.Totals.cs",
-        "DynamoTable.cs", "EdgeReport.cs", "IIdentityFeed.cs", "IndexCommit.cs", "LedgerSchema.cs", "LostEpochTests.cs",
-        "MigrationMark.cs", "ObjectDatabase.cs", "OriginalActionsEndpoint.cs", "OriginalRestorer.cs",
-        "OriginalSweep.cs", "PoisonEventDto.cs", "PurgeScope.cs", "RegionFollowingTests.cs", "RegionSecrets.cs",
-        "TransferHistory.cs", "TrashIndex.cs", "TrashState.cs", "TrashedOriginal.cs", "UpdateGuard.cs",
-        "WebhookDelivery.cs",
+        "DynamoTable.cs", "EdgeReport.cs", "IIdentityFeed.cs", "IndexChecksum.cs", "IndexCommit.cs", "LedgerSchema.cs",
+        "LostEpochTests.cs", "MigrationMark.cs", "ObjectDatabase.cs", "OriginalActionsEndpoint.cs",
+        "OriginalRestorer.cs", "OriginalSweep.cs", "PoisonEventDto.cs", "PurgeScope.cs", "RegionFollowingTests.cs",
+        "RegionSecrets.cs", "TransferHistory.cs", "TrashIndex.cs", "TrashState.cs", "TrashedOriginal.cs",
+        "UpdateGuard.cs", "WebhookDelivery.cs",
     ];
 
     /// <summary>Finds every line that names a release, unless the file reads a stored format.</summary>

@@ -15,6 +15,7 @@ internal static class IndexObjects
         if (found is null) return default;
         var bytes = new byte[found.Head.Length];
         await found.Content.ReadExactlyAsync(bytes, cancellationToken);
+        if (IndexChecksum.IsViolated(bytes)) throw Damaged(key, null);
         try
         {
             return JsonSerializer.Deserialize(bytes, type);
@@ -30,7 +31,7 @@ internal static class IndexObjects
         CancellationToken cancellationToken)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(value, type);
-        return store.PutAsync(key, json, mode, cancellationToken);
+        return store.PutAsync(key, IndexChecksum.Add(json), mode, cancellationToken);
     }
 
     /// <summary>Creates the exception for an object that the index refers to but that does not exist.</summary>

@@ -223,6 +223,7 @@ public sealed class OriginalTrashTests
     {
         var key = Keys("").Last(IsCommit);
         var commit = JsonNode.Parse(_harness.Store.Bytes(key))!.AsObject();
+        commit.Remove("checksum");
         Assert.True(commit.Remove("trash"));
         _harness.Store.Set(key, Encoding.UTF8.GetBytes(commit.ToJsonString()));
     }

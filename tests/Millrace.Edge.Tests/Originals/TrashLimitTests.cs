@@ -132,6 +132,7 @@ public sealed class TrashLimitTests
         var name = (string)JsonNode.Parse(store.Bytes(ObjectKey.Parse(commit)))!["trash"]!;
         var key = ObjectKey.Parse(store.Keys.Single(key => key.EndsWith("/nodes/" + name, StringComparison.Ordinal)));
         var state = JsonNode.Parse(store.Bytes(key))!;
+        state.AsObject().Remove("checksum");
         state["evicted"] =
             new JsonObject { ["count"] = 2, ["root"] = state["root"]!.DeepClone(), ["lastDropped"] = null };
         state["root"]!["originals"] = new JsonArray();
