@@ -1,6 +1,7 @@
 using Millrace.Core.Objects;
 using Millrace.Hosting.Roles;
 using Millrace.Originals;
+using Millrace.Storage.Files;
 
 namespace Millrace.Doctor;
 
@@ -24,7 +25,7 @@ internal static class OriginalDiagnostics
         }
     }
 
-    /// <summary>Reads every stored original and compares it with its hash.</summary>
+    /// <summary>Verifies a local database, and compares every original and trash entry with its hash.</summary>
     public static async Task<IReadOnlyList<Finding>> RunAsync(
         IServiceProvider services, CancellationToken cancellationToken)
     {
@@ -34,6 +35,11 @@ internal static class OriginalDiagnostics
         var (damage, intact) = (new List<Finding>(), 0L);
         try
         {
+            if (services.GetService<FileObjectStore>() is { } files)
+            {
+                await files.VerifyDatabaseAsync(cancellationToken);
+                if (files.DatabaseDamage is { } reason) damage.Add(Finding.Error("store", reason));
+            }
             foreach (var library in await libraries.FindDistinctAsync(cancellationToken))
             {
                 await foreach (var tenant in library.Sweep.ListTenantsAsync(cancellationToken))
@@ -44,10 +50,10 @@ internal static class OriginalDiagnostics
         {
             damage.Add(Finding.Error(Part, exception.Message));
         }
-        return [.. damage, Finding.Ok(Part, $"{intact} originals match their hashes")];
+        return [.. damage, Finding.Ok(Part, $"{intact} originals and trash entries match their hashes")];
     }
 
-    // Returns the number of intact originals.
+    // Returns the number of intact files.
     private static async Task<long> ScanAsync(
         OriginalLibrary library, string tenant, List<Finding> damage, CancellationToken cancellationToken)
     {
@@ -58,6 +64,11 @@ internal static class OriginalDiagnostics
             {
                 if (await library.FindDamageAsync(tenant, original, cancellationToken) is not { } reason) intact++;
                 else damage.Add(Finding.Error($"original '{original.Path}' of {tenant}", reason));
+            }
+            await foreach (var entry in library.Trash.ListAllAsync(tenant, cancellationToken))
+            {
+                if (await library.FindDamageAsync(tenant, entry, cancellationToken) is not { } reason) intact++;
+                else damage.Add(Finding.Error($"trash entry {entry.Id} ('{entry.Original.Path}') of {tenant}", reason));
             }
         }
         catch (ObjectStoreException exception)
