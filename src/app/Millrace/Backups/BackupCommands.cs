@@ -69,7 +69,8 @@ internal static class BackupCommands
             catch (SqliteException exception)
             {
                 return RoleHost.Fail(
-                    $"The {command.Name} failed: {exception.Message} Check free space and permissions.");
+                    $"The {command.Name} failed: {exception.Message} Check free space and permissions. If neither "
+                    + "is the cause, the header of a database is damaged.");
             }
             catch (IOException exception) when (exception.HResult == BackupWriter.NoSpace)
             {

@@ -20,9 +20,12 @@ internal static class BackupDatabases
     }
 
     /// <summary>Opens a database that does not change, without creating files beside it.</summary>
-    public static SqliteConnection OpenSaved(string path) => SqliteConnections.Open(
-        $"file:{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}?immutable=1", SqliteOpenMode.ReadOnly,
-        TimeSpan.Zero);
+    public static SqliteConnection OpenSaved(string path) =>
+        SqliteConnections.Open(GetSavedUri(path), SqliteOpenMode.ReadOnly, TimeSpan.Zero);
+
+    /// <summary>Returns the URI with which <see cref="OpenSaved"/> opens a database.</summary>
+    public static string GetSavedUri(string path) =>
+        $"file:{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}?immutable=1";
 
     /// <summary>Opens a database in a new snapshot for writing.</summary>
     public static SqliteConnection OpenDraft(string path)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.Data.Sqlite;
+using Millrace.Originals;
 using Millrace.Sqlite;
 
 namespace Millrace.Backups;
@@ -54,18 +55,22 @@ internal static class BackupLineage
         // Release 0.4 adds no stamps. For its backups, any later commit counts as a successor.
         var stamp = SelectStamps(saved, "ORDER BY number DESC LIMIT 1").SingleOrDefault();
         var isProven = stamp is not null && SelectStamps(live, "WHERE stamp = $key", stamp).Count > 0;
-        return saved.Select(LatestCommits).Find(key => !HasCommit(live, saved.Find(key)!, isProven || stamp is null))
+        return saved.Select(LatestCommits).Find(key => !HasCommit(live, saved.Find(key)!, isProven, stamp is null))
             ?? (isProven ? null : FindLostRecord(live, saved));
     }
 
     private static List<string> SelectStamps(ObjectRows rows, string condition, string? stamp = null) =>
         rows.HasTable("backups") ? rows.Select($"SELECT stamp FROM backups {condition}", stamp) : [];
 
-    // The cleanup deletes a commit some time after its successor has been written.
-    private static bool HasCommit(ObjectRows live, ObjectRow commit, bool acceptsLater) =>
-        live.Find(commit.Key) is { } found
-            ? found.Bytes.AsSpan().SequenceEqual(commit.Bytes)
-            : acceptsLater && live.Select(LaterCommit, commit.Key).Count > 0;
+    // The cleanup deletes a commit some time after its successor has been written. In a proven descendant, a commit
+    // that violates its checksum is damaged, and not a sign of another history.
+    private static bool HasCommit(ObjectRows live, ObjectRow commit, bool isProven, bool isUnstamped)
+    {
+        if (live.Find(commit.Key) is not { } found)
+            return (isProven || isUnstamped) && live.Select(LaterCommit, commit.Key).Count > 0;
+        if (found.Bytes.AsSpan().SequenceEqual(commit.Bytes)) return true;
+        return isProven && (IndexChecksum.IsViolated(found.Bytes) || IndexChecksum.IsViolated(commit.Bytes));
+    }
 
     // Billing's objects are never deleted, and raw usage only after it has been archived.
     private static string? FindLostRecord(ObjectRows live, ObjectRows saved)

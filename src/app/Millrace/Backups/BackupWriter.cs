@@ -53,6 +53,20 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
     private async Task<Update> WriteUpdateAsync()
     {
         using var previous = new PreviousBackup(backup);
+        var damage = new DatabaseDamage(data, IsForced ? null : previous);
+        try
+        {
+            return await WriteUpdateAsync(previous, damage);
+        }
+        catch (Exception exception) when (exception is not (OperationCanceledException or InvalidDataException))
+        {
+            damage.CheckServer();
+            throw;
+        }
+    }
+
+    private async Task<Update> WriteUpdateAsync(PreviousBackup previous, DatabaseDamage damage)
+    {
         var guard = IsForced ? null : new UpdateGuard(data, backup, previous, cancellationToken);
         if (guard is not null) await guard.CheckServerAsync();
 
@@ -61,7 +75,7 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         _ = BackupCleanup.Run(backup, needed);
         try
         {
-            return await WriteSnapshotAsync(previous, guard);
+            return await WriteSnapshotAsync(previous, guard, damage);
         }
         catch
         {
@@ -70,11 +84,11 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         }
     }
 
-    private async Task<Update> WriteSnapshotAsync(PreviousBackup previous, UpdateGuard? guard)
+    private async Task<Update> WriteSnapshotAsync(PreviousBackup previous, UpdateGuard? guard, DatabaseDamage damage)
     {
         var contents = new BackupContents(data, backup, previous.Hashes);
         var now = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd-HHmmss-fff", CultureInfo.InvariantCulture);
-        var hashes = await CopyAsync(contents, $"{Snapshots}/{now}");
+        var hashes = await CopyAsync(contents, $"{Snapshots}/{now}", damage);
         if (FindName(hashes, DataSnapshot.Objects) is not { } name)
         {
             // The store must not have disappeared since the guard saw it.
@@ -83,12 +97,13 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
             return new(hashes, [], 0);
         }
         var database = Path.Combine(backup, name);
+        var changed = IsForced ? [] : ChangedRows.Revert(database, previous);
         var (originals, indexes) = await new OriginalVerifier(data, contents, previous.Rows, IsQuick)
             .RunAsync(database, cancellationToken);
         if (guard is not null) await guard.CheckSnapshotAsync(database, indexes);
         hashes[name] = ComputeHash(database);
         var lost = AddContents(contents, database, hashes);
-        return new(hashes, [.. originals, .. indexes, .. lost], contents.CopiedCount);
+        return new(hashes, [.. changed, .. originals, .. indexes, .. lost], contents.CopiedCount);
     }
 
     private FileStream Prepare()
@@ -120,7 +135,8 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
     }
 
     // A file that was absent before the snapshot is lost. One that disappears afterward requires a new snapshot.
-    private async Task<Dictionary<string, string>> CopyAsync(BackupContents contents, string name)
+    private async Task<Dictionary<string, string>> CopyAsync(
+        BackupContents contents, string name, DatabaseDamage damage)
     {
         for (var pass = 0; pass < PassesMax; pass++)
         {
@@ -134,7 +150,7 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
                 {
                     await CopyFilesAsync(contents, uncopied);
                     if (uncopied.Exists(file => contents.FindHash(file) is null)) continue;
-                    return snapshot.CopyTo(Path.Combine(backup, name))
+                    return snapshot.CopyTo(Path.Combine(backup, name), damage)
                         .ToDictionary(file => $"{name}/{file.Key}", file => file.Value);
                 }
             }
@@ -151,7 +167,7 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
             return ValueTask.CompletedTask;
         });
 
-    // Returns a message for each lost file of a job or of billing. The verifier reports the live originals.
+    // Returns a message for each lost file of a job or of billing. The verifier reports originals and the trash.
     private static List<string> AddContents(BackupContents contents, string database, Dictionary<string, string> hashes)
     {
         using var rows = ObjectRows.OpenSaved(database);

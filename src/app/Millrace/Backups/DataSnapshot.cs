@@ -14,6 +14,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
     public const string Objects = "objects/objects.db";
     public const string Management = "management/management.db";
     public const string Secret = "operator.secret";
+    public const string Seal = "management/management.seal";
 
     // The parts of unfinished uploads are omitted, because they disappear too quickly for a backup ever to catch up.
     private const string IsPart = $"key GLOB '{UploadParts.Prefix}*'";
@@ -24,8 +25,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
 
     private static readonly string[] FileNames =
     [
-        "millrace.json", Secret, "first.key", "management/management.seal", DataBuckets.StoreName,
-        DataBuckets.OriginalsName,
+        "millrace.json", Secret, "first.key", Seal, DataBuckets.StoreName, DataBuckets.OriginalsName,
     ];
 
     private readonly Dictionary<string, SqliteConnection> _databases = [];
@@ -34,6 +34,10 @@ internal sealed class DataSnapshot(string data) : IDisposable
     /// <summary>Returns whether a data directory has a local store. A server with a bucket needs none.</summary>
     public static bool HasStore(string data) => File.Exists(Path.Combine(data, Objects));
 
+    /// <summary>Returns the relative paths of the databases that a data directory has.</summary>
+    public static IEnumerable<string> ListDatabases(string data) =>
+        DatabaseNames.Where(name => File.Exists(Path.Combine(data, name)));
+
     /// <summary>Takes the snapshot. Returns false if something that cannot be locked has changed meanwhile.</summary>
     public bool TryTake()
     {
@@ -41,7 +45,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
         Dictionary<string, DateTime> unlocked = [];
         try
         {
-            foreach (var name in DatabaseNames.Where(name => File.Exists(Path.Combine(data, name))))
+            foreach (var name in ListDatabases(data))
             {
                 locks.Add(BackupDatabases.OpenLive(Path.Combine(data, name)));
 
@@ -70,10 +74,10 @@ internal sealed class DataSnapshot(string data) : IDisposable
     }
 
     /// <summary>Copies everything except the object store's files, and returns the hashes by relative path.</summary>
-    public Dictionary<string, string> CopyTo(string directory)
+    public Dictionary<string, string> CopyTo(string directory, DatabaseDamage damage)
     {
         var hashes = new Dictionary<string, string>();
-        foreach (var (name, source) in _databases) hashes[name] = Copy(source, directory, name);
+        foreach (var (name, source) in _databases) hashes[name] = Copy(source, directory, name, damage);
         foreach (var (name, bytes) in _files)
         {
             using var content = new MemoryStream(bytes);
@@ -87,7 +91,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
         foreach (var connection in _databases.Values) connection.Dispose();
     }
 
-    private static string Copy(SqliteConnection source, string directory, string name)
+    private static string Copy(SqliteConnection source, string directory, string name, DatabaseDamage damage)
     {
         var path = Path.Combine(directory, name);
 
@@ -98,8 +102,7 @@ internal sealed class DataSnapshot(string data) : IDisposable
             // A failed copy is discarded, and SQLite would leave its journal beside it.
             copy.Execute("PRAGMA journal_mode = OFF");
             source.BackupDatabase(copy);
-            if (copy.QueryInt64("SELECT count(*) FROM pragma_quick_check WHERE quick_check <> 'ok'") > 0)
-                throw new InvalidDataException($"'{source.DataSource}' is corrupt. Restore the previous backup.");
+            damage.Check(name, copy);
             if (name == Objects) copy.Execute($"PRAGMA secure_delete = ON; DELETE FROM objects WHERE {IsPart}");
         }
         return BackupDirectory.ComputeHash(path);

@@ -31,7 +31,7 @@ internal sealed class ObjectRows(SqliteConnection connection) : IObjectStore, ID
         try
         {
             rows = OpenSaved(path);
-            if (rows.HasTable(table) && rows.Select("PRAGMA quick_check") is ["ok"]) return rows;
+            if (rows.HasTable(table) && rows.Select("PRAGMA integrity_check(1)") is ["ok"]) return rows;
         }
         catch (SqliteException)
         {
@@ -56,7 +56,7 @@ internal sealed class ObjectRows(SqliteConnection connection) : IObjectStore, ID
             key, row.GetInt64(0), row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2),
             row.IsDBNull(3) ? null : row.GetFieldValue<byte[]>(3))).SingleOrDefault();
 
-    /// <summary>Calls an action concurrently for each live original.</summary>
+    /// <summary>Calls an action concurrently for each live original and each entry of the trash.</summary>
     /// <returns>A message for each tenant whose index is damaged.</returns>
     public async Task<List<string>> ForEachOriginalAsync(
         Action<SavedOriginal> action, CancellationToken cancellationToken)
@@ -64,14 +64,17 @@ internal sealed class ObjectRows(SqliteConnection connection) : IObjectStore, ID
         var (library, damage) = (new OriginalLibrary(this, TimeProvider.System), new List<string>());
         await foreach (var tenant in library.Sweep.ListTenantsAsync(cancellationToken))
         {
+            var live = library.ListAllAsync(tenant, cancellationToken)
+                .Select(original => Describe(tenant, original, $"original '{original.Path}'"));
+            var trashed = library.Trash.ListAllAsync(tenant, cancellationToken)
+                .Select(entry => Describe(tenant, entry.Original, $"trash entry {entry.Id} ('{entry.Original.Path}')"));
             try
             {
                 await Parallel.ForEachAsync(
-                    library.ListAllAsync(tenant, cancellationToken), BackupDirectory.Limit(cancellationToken),
+                    live.Concat(trashed), BackupDirectory.Limit(cancellationToken),
                     (original, _) =>
                     {
-                        var key = OriginalLibraries.GetContentKey(tenant, original).ToString();
-                        action(new($"original '{original.Path}' of {tenant}", original.Sha256, key, Find(key)));
+                        action(original);
                         return ValueTask.CompletedTask;
                     });
             }
@@ -86,7 +89,8 @@ internal sealed class ObjectRows(SqliteConnection connection) : IObjectStore, ID
     public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
     {
         if (Find(key.ToString()) is not { Bytes: { } bytes } row) return Task.FromResult<StoredObject?>(null);
-        var (offset, length) = (row.Head with { Length = bytes.Length }).Clamp(range);
+        if (bytes.Length != row.Length) throw ObjectStoreException.ForDamage(key, $"The row of '{key}' is damaged.");
+        var (offset, length) = row.Head.Clamp(range);
         return Task.FromResult<StoredObject?>(new(row.Head, new MemoryStream(bytes, (int)offset, (int)length)));
     }
 
@@ -106,6 +110,14 @@ internal sealed class ObjectRows(SqliteConnection connection) : IObjectStore, ID
     public Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public void Dispose() => connection.Dispose();
+
+    // The server cannot read a row that has the wrong length, even if its content is intact.
+    private SavedOriginal Describe(string tenant, StoredOriginal original, string label)
+    {
+        var key = OriginalLibraries.GetContentKey(tenant, original).ToString();
+        var row = Find(key);
+        return new($"{label} of {tenant}", original.Sha256, key, row?.Length == original.Bytes ? row : null);
+    }
 
     private List<T> Query<T>(string sql, string? key, Func<SqliteDataReader, T> read)
     {
@@ -133,8 +145,8 @@ internal sealed record ObjectRow(string Key, long Length, long ModifiedMilliseco
         : System.Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(Bytes ?? []));
 }
 
-/// <summary>An original that the index lists.</summary>
+/// <summary>An original or an entry of the trash that the index lists.</summary>
 /// <param name="Label">Names the original and its tenant in a message.</param>
 /// <param name="Sha256">The hash that was computed at the upload.</param>
-/// <param name="Row">The row of its content, or null if the row is missing.</param>
+/// <param name="Row">The row of its content, or null if the row is missing or has the wrong length.</param>
 internal sealed record SavedOriginal(string Label, string Sha256, string Key, ObjectRow? Row);

@@ -1,11 +1,10 @@
 using System.Collections.Concurrent;
-using Millrace.Sqlite;
 
 namespace Millrace.Backups;
 
 /// <summary>
-/// Compares each live original of a new snapshot with the hash from its upload, and makes sure that the backup has an
-/// intact copy if the server or the previous backup has one.
+/// Compares each original and trash entry of a new snapshot with the hash from its upload, and makes sure that the
+/// backup has an intact copy if the server or the previous backup has one.
 /// </summary>
 /// <param name="previous">The database of the previous backup, or null if there is no readable one.</param>
 /// <param name="isQuick">Whether to skip the server's files of which the backup has an intact copy.</param>
@@ -22,7 +21,7 @@ internal sealed class OriginalVerifier(string data, BackupContents contents, Obj
         List<string> indexes;
         using (var rows = ObjectRows.OpenSaved(path))
             indexes = await rows.ForEachOriginalAsync(Verify, cancellationToken);
-        if (!_earlierRows.IsEmpty) WriteEarlierRows(path);
+        ChangedRows.Write(path, _earlierRows);
         return ([.. _damage.Order(StringComparer.Ordinal)], indexes);
     }
 
@@ -63,17 +62,5 @@ internal sealed class OriginalVerifier(string data, BackupContents contents, Obj
     {
         using var live = ObjectRows.OpenLive(data);
         return live.Find(key) is null;
-    }
-
-    private void WriteEarlierRows(string path)
-    {
-        using var connection = BackupDatabases.OpenDraft(path);
-        using var replace = new Statement(
-            connection,
-            "INSERT OR REPLACE INTO objects (key, length, modified, file, bytes) "
-            + "VALUES ($key, $length, $modified, $file, $bytes)",
-            "$key", "$length", "$modified", "$file", "$bytes");
-        foreach (var row in _earlierRows)
-            replace.Run(row.Key, row.Length, row.ModifiedMilliseconds, row.File, row.Bytes);
     }
 }

@@ -18,9 +18,13 @@ internal sealed class UpdateGuard(
     /// <summary>Checks the server before anything is copied.</summary>
     public async Task CheckServerAsync()
     {
-        var secret = FindName(previous.Hashes, DataSnapshot.Secret);
-        if (secret is not null && previous.Hashes[secret] != ComputeHash(Path.Combine(data, DataSnapshot.Secret)))
-            throw CreateRejection("The backup belongs to a server with another operator secret.");
+        foreach (var secret in (string[])[DataSnapshot.Secret, DataSnapshot.Seal])
+        {
+            if (FindName(previous.Hashes, secret) is not { } name) continue;
+            var path = Path.Combine(data, secret);
+            if (!File.Exists(path) || previous.Hashes[name] != ComputeHash(path))
+                throw CreateRejection($"The backup belongs to another server, or '{path}' is damaged or missing.");
+        }
         if (DataSnapshot.HasStore(data))
         {
             await CheckStoreAsync();
@@ -56,7 +60,7 @@ internal sealed class UpdateGuard(
         {
             throw CreateRejection(previous.Rows is null
                 ? $"The backup's objects.db is damaged or missing, so nothing shows that '{lost}' was deleted."
-                : $"'{data}' has another object store or an older copy. For example, it lacks the backup's '{lost}'.");
+                : $"'{data}' has another object store, an older copy or damage. It lacks the backup's '{lost}'.");
         }
         if (previous.Rows is { } saved) await CheckMigrationAsync(live, saved);
     }
