@@ -262,6 +262,7 @@ public sealed class OriginalLibrary
     {
         if (!IdentityNames.IsValid(tenant)) throw new ArgumentException("The tenant ID is invalid.", nameof(tenant));
         if (OriginalPath.Check(change.Path) is { } reason) throw new ArgumentException(reason, nameof(change));
+        if (change.Original is not null) await Store.RequireLastingOriginalsAsync(cancellationToken);
         var commit = await _latest.ReadAsync(tenant, cancellationToken);
         return (commit, await _writer.CreateEditor(tenant, commit).EvaluateAsync(change, cancellationToken));
     }

@@ -92,11 +92,12 @@ public sealed class OriginalTrash
     }
 
     /// <summary>Stores an entry of another store with its file, unless its ID exists.</summary>
-    public Task ImportAsync(string tenant, TrashedOriginal entry, ReadOnlyMemory<byte> content)
+    public async Task ImportAsync(string tenant, TrashedOriginal entry, ReadOnlyMemory<byte> content)
     {
+        await _store.RequireLastingOriginalsAsync(CancellationToken.None);
         var id = Guid.CreateVersion7(_time.GetUtcNow());
         var copy = entry with { Original = entry.Original with { Version = id } };
-        return EditAsync(
+        await EditAsync(
             tenant, async (_, trash, canceled) => await trash.TryAddAsync(copy, canceled) ? 1 : 0, (id, content));
     }
 

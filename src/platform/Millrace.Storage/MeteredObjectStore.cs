@@ -57,6 +57,9 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
     public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) =>
         store.KeepsVersionsAsync(cancellationToken);
 
+    public Task RequireLastingOriginalsAsync(CancellationToken cancellationToken) =>
+        store.RequireLastingOriginalsAsync(cancellationToken);
+
     private static string GetOutcome(bool isThere) => isThere ? StorageOutcome.Done : StorageOutcome.Absent;
 
     private async Task<T> MeterAsync<T>(string operation, Func<Task<T>> call, Func<T, string> outcomeOf)

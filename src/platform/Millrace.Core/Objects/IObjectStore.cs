@@ -70,6 +70,9 @@ public interface IObjectStore
     /// suspended. A lifecycle rule does not change the result.
     /// </summary>
     Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
+    /// <summary>Throws <see cref="ObjectStoreFault.Expiring"/> while a lifecycle rule deletes originals.</summary>
+    Task RequireLastingOriginalsAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }
 
 /// <summary>Specifies whether a write may replace an existing object.</summary>

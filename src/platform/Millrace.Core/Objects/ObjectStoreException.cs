@@ -44,4 +44,7 @@ public enum ObjectStoreFault
 
     /// <summary>The object is in a storage class from which an operator must restore it before it is read.</summary>
     Archived,
+
+    /// <summary>A lifecycle rule of the bucket would delete the object, so it was not stored.</summary>
+    Expiring,
 }

@@ -32,6 +32,12 @@ internal static class S3BucketAdvisor
     public static IReadOnlyList<string> FindDestructiveRules(List<LifecycleRule> rules, S3ObjectStoreOptions options) =>
         [.. rules.Where(AppliesToUntaggedObjects).SelectMany(rule => DescribeHarm(rule, options))];
 
+    /// <summary>Describes a rule that deletes originals or their index. Returns null if there is none.</summary>
+    public static string? DescribeExpiringOriginals(List<LifecycleRule> rules, S3ObjectStoreOptions options) =>
+        rules.Where(AppliesToUntaggedObjects).Where(ExpiresObjects)
+            .Where(rule => Overlap(GetPrefix(rule), options.Prefix + "originals/"))
+            .SelectMany(rule => DescribeHarm(rule, options)).FirstOrDefault();
+
     /// <summary>Says which rule a versioned bucket lacks. Returns null if all old versions expire.</summary>
     public static string? DescribeRetainedVersions(List<LifecycleRule> rules, S3ObjectStoreOptions options)
     {
@@ -58,6 +64,8 @@ internal static class S3BucketAdvisor
         return !filtersBySize && storePrefix.StartsWith(GetPrefix(rule), StringComparison.Ordinal);
     }
 
+    private static bool ExpiresObjects(LifecycleRule rule) => rule.Expiration is { Days: > 0 } or { Date: not null };
+
     // Millrace does not tag objects, so a rule that requires a tag matches none of them.
     private static bool AppliesToUntaggedObjects(LifecycleRule rule)
     {
@@ -70,7 +78,7 @@ internal static class S3BucketAdvisor
         var contents = string.Join(", ", GetMatchedContents(rule, options.Prefix));
         if (contents.Length == 0) yield break;
         var subject = $"The lifecycle rule '{rule.Id}' of the bucket '{options.Bucket}'";
-        if (rule.Expiration is { Days: > 0 } or { Date: not null })
+        if (ExpiresObjects(rule))
         {
             yield return $"{subject} deletes data that cannot be recreated: {contents}. Remove the rule's expiration, "
                 + "or limit the rule to another prefix.";

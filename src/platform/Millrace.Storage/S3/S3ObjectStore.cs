@@ -22,6 +22,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     private readonly S3Uploader _put;
     private readonly S3Probe _probe;
     private readonly S3Versioning _versioning;
+    private readonly S3ExpirationGuard _expiration;
     private readonly TimeProvider _time;
     private volatile bool _isVerified;
 
@@ -45,6 +46,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         _put = new S3Uploader(_client, _retries, checksums, _options, newId);
         _probe = new S3Probe(_client, _retries, checksums, _options, newId);
         _versioning = new S3Versioning(_client, _retries, _options, newId);
+        _expiration = new S3ExpirationGuard(FindRuleThatDeletesOriginalsAsync, time);
     }
 
     /// <summary>
@@ -74,6 +76,9 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
 
     public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) =>
         _versioning.KeepsVersionsAsync(cancellationToken);
+
+    public Task RequireLastingOriginalsAsync(CancellationToken cancellationToken) =>
+        _expiration.CheckAsync(cancellationToken);
 
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
@@ -149,6 +154,10 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     public void Dispose() => _client.Dispose();
 
     private string GetS3Key(ObjectKey key) => _options.Prefix + key;
+
+    // Several uploads share the request, so none of them cancels it.
+    private async Task<string?> FindRuleThatDeletesOriginalsAsync() =>
+        S3BucketAdvisor.DescribeExpiringOriginals(await ReadRulesAsync(CancellationToken.None), _options);
 
     private Task<List<LifecycleRule>> ReadRulesAsync(CancellationToken cancellationToken) => _retries.RunAsync(
         $"read the lifecycle rules of the bucket '{_options.Bucket}'",

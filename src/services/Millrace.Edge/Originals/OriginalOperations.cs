@@ -40,6 +40,7 @@ internal static class OriginalOperations
         OriginalProblems.Undecodable, ProblemKinds.QueueFull, ProblemKinds.QueueDeadline, ProblemKinds.QueueUnavailable,
         ProblemKinds.NoKernel, ProblemKinds.WorkerLost, ProblemKinds.Held, ProblemKinds.TooManyFrames,
         OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull, ProblemKinds.BadMultipart,
+        OriginalProblems.WouldExpire,
     ];
 
     private static readonly Response[] Stored =
@@ -163,7 +164,7 @@ internal static class OriginalOperations
         [
             .. LookupProblems, ProblemKinds.LaneNotAllowed, ProblemKinds.IdempotencyMismatch,
             OriginalProblems.ReplacingTooFast, OriginalProblems.TrashLimitExceeded, ProblemKinds.StoreFull,
-            OriginalProblems.Corrupt, .. CommonProblems,
+            OriginalProblems.Corrupt, OriginalProblems.WouldExpire, .. CommonProblems,
         ],
     };
 

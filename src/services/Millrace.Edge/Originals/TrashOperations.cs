@@ -33,6 +33,7 @@ internal static class TrashOperations
             .. Problems, ProblemKinds.LaneNotAllowed, OriginalProblems.BadPath, OriginalProblems.NotInTrash,
             OriginalProblems.PreconditionFailed, OriginalProblems.StorageLimitExceeded,
             OriginalProblems.ReplacingTooFast, OriginalProblems.Corrupt, ProblemKinds.StoreFull,
+            OriginalProblems.WouldExpire,
         ],
     };
 
@@ -40,7 +41,10 @@ internal static class TrashOperations
         "restoreOriginals", "Restore each path to its version at the time 'since', or else to its last version",
         new Response(200, "The result of one step.", typeof(TrashRestorationDto)))
     {
-        Problems = [.. Problems, ProblemKinds.LaneNotAllowed, OriginalProblems.ReplacingTooFast],
+        Problems =
+        [
+            .. Problems, ProblemKinds.LaneNotAllowed, OriginalProblems.ReplacingTooFast, OriginalProblems.WouldExpire,
+        ],
     };
 
     public static Operation Empty => new(

@@ -36,6 +36,9 @@ internal sealed class UploadAuthorizer(
         if (rates.Check(call.Context, caller) is { } limited) return limited;
         if (await IsErasedAsync(call, grant)) return OriginalResponse.PathErased with { ClosesConnection = true };
 
+        // A resumable upload would otherwise be rejected only after its last byte.
+        if (!mayHaveExpired) await libraries.Select(caller).Store.RequireLastingOriginalsAsync(call.RequestAborted);
+
         // The URL identifies the upload, so a repeated file does not conflict with its own result.
         _ = call.Http.Headers.TryAdd(IdempotencyKey.Name, GetToken(call));
         return grant;

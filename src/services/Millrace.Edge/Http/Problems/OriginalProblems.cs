@@ -63,11 +63,15 @@ internal static class OriginalProblems
         "Data in the object store is damaged",
         "A retry does not help. Ask the operator to restore a backup. The server's log names the damage.");
 
+    public static ProblemKind WouldExpire { get; } = new(507, "original-would-expire",
+        "The file was not stored, because a lifecycle rule of the bucket would delete it",
+        "Ask the operator to remove the rule that 'millrace doctor' names, and upload the file again.");
+
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
         NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt, TrashLimitExceeded,
-        Archived, StoreDamaged, .. TusProblems.All,
+        Archived, StoreDamaged, WouldExpire, .. TusProblems.All,
     ];
 
     /// <summary>Returns the error for a store failure that no retry can fix, or null for any other failure.</summary>
@@ -75,6 +79,7 @@ internal static class OriginalProblems
     {
         { Fault: ObjectStoreFault.Archived } archived =>
             Problem.Create(Archived, $"The file is in the storage class {archived.StorageClass}."),
+        { Fault: ObjectStoreFault.Expiring } => Problem.Create(WouldExpire),
         { DamagedKey: { } key } when OriginalKeys.IsContent(key) => Problem.Create(Corrupt),
         { IsDamage: true } => Problem.Create(StoreDamaged),
         _ => null,
