@@ -62,6 +62,9 @@ public sealed class TestApp : IAsyncDisposable
     internal Millrace.Management.Feed.Housekeeping Housekeeping =>
         _services.GetRequiredService<Millrace.Management.Feed.Housekeeping>();
 
+    /// <summary>Creates a service of the HTTP host, with the arguments that the store's services lack.</summary>
+    internal T Create<T>(params object[] arguments) => ActivatorUtilities.CreateInstance<T>(_services, arguments);
+
     /// <summary>Builds the services and migrates the database.</summary>
     /// <param name="settings">The database location and any other non-default settings.</param>
     /// <param name="time">The clock, or null to use the system clock.</param>

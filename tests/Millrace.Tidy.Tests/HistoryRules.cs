@@ -14,6 +14,7 @@ internal static partial class HistoryRules
         "OriginalRestorer.cs", "OriginalSweep.cs", "PoisonEventDto.cs", "PurgeScope.cs", "RegionFollowingTests.cs",
         "RegionSecrets.cs", "TransferHistory.cs", "TrashIndex.cs", "TrashState.cs", "TrashedOriginal.cs",
         "UpdateGuard.cs", "WebhookDelivery.cs",
+        "OpenOriginals.cs", "OpenOriginalsMigration.cs", "OpenOriginalsTests.cs", "TenantExtras.cs",
     ];
 
     /// <summary>Finds every line that names a release, unless the file reads a stored format.</summary>

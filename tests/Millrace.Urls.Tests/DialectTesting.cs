@@ -30,7 +30,7 @@ internal static class DialectTesting
     /// <summary>Parses a URL and enforces the mount's policy.</summary>
     public static UrlParseResult Parse(
         this DialectMount mount, string target, SigningPolicy signing, ImageUrlRules rules) =>
-        new MountPolicy(mount, rules, signing, UnsignedOriginals.All).Parse(target);
+        new MountPolicy(mount, rules, signing, isOpen: true).Parse(target);
 
     public static Transform ResolveFor(this ImageUrl url, int width, int height) =>
         url.ResolveTransform(accept: null, new ImageHeader(ImageFormat.Jpeg, width, height));

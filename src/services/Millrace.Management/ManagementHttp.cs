@@ -51,6 +51,7 @@ public static class ManagementHttp
         services.AddSingleton<PublicUrls>().AddSingleton<WhoAmIEndpoints>().AddSingleton<UrlEndpoints>();
         services.TryAddSingleton(new Lazy<EdgeUrlSettings>(EdgeUrlSettings.Default));
         services.TryAddSingleton(new SiteTenant(""));
+        services.AddHostedService<OpenOriginalsMigration>();
         services.AddWebDefaults<ServingOptions>(new ProblemWriter(ProblemKinds.FromStatus));
         services.AddSingleton<ReportAccess>().AddSingleton<ReportEndpoints>().AddSingleton<TenantListEndpoint>();
         services.AddSingleton<BudgetEndpoints>().AddHostedService<BudgetMonitor>();

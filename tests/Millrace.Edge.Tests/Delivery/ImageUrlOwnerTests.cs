@@ -97,6 +97,28 @@ public sealed class ImageUrlOwnerTests
     }
 
     [Fact]
+    public async Task Get_ForTenantWhoseOpenOriginalsWereNamed_KeepsItsOtherSources()
+    {
+        await using var origin = await OriginAsync();
+        var store = new MemorySourceStore { ["/anna/photo.png"] = FakeImages.Png() };
+        var feed = Feed(origin);
+        var sources = new TenantExtras
+        {
+            Sources = [new("http", "127.0.0.1", origin.Port)],
+            Originals = ["local:///anna/"],
+        };
+        feed.Put(Accounts.Tenant("easy") with { Extras = Originals.OriginalsServer.Publish(sources) });
+        await using var server = await KeyServer.StartAsync(
+            feed, services => services.AddSingleton<ISourceStore>(store), [.. StubServer.Loopback]);
+
+        using var web = await GetAsync(server, Path(origin, "/t/easy/unsafe/w:3/"));
+        using var own = await GetAsync(server, "/t/easy/unsafe/w:3/plain/local:///anna/photo.png");
+        using var foreign = await GetAsync(server, "/t/easy/unsafe/w:3/plain/local:///bob/photo.png");
+
+        Assert.Equal((200, 200, 404), ((int)web.StatusCode, (int)own.StatusCode, (int)foreign.StatusCode));
+    }
+
+    [Fact]
     public async Task Get_ForTenant_DoesNotJoinConversionOfDisallowedSource()
     {
         var go = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

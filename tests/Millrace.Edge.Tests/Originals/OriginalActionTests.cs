@@ -171,7 +171,7 @@ public sealed class OriginalActionTests : IDisposable
         var feed = CreateFeed();
         feed.Put(Accounts.Tenant(KeyServer.Tenant) with
         {
-            Extras = new() { Pictures = new(AllowsUnsigned: true, null) },
+            Extras = Publish(new()),
             Limits = Accounts.Limits with { RequestsPerSecond = 1, Burst = 2 },
         });
         await using var server = await StartAsync(feed);

@@ -6,6 +6,7 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Tests.Delivery;
 using Millrace.Imaging.Conversions;
 using Millrace.Testing;
+using Millrace.Urls.Inspection;
 
 namespace Millrace.Edge.Tests.Originals;
 
@@ -21,16 +22,22 @@ internal sealed class OriginalsServer(KeyServer keys) : IAsyncDisposable
     public static MemoryFeed CreateFeed(TenantExtras? extras = null, long? storedBytesMax = null)
     {
         var feed = KeyServer.CreateFeed();
-        var unsigned = new ImageUrlSettings(AllowsUnsigned: true, null);
         feed.Put(
             Accounts.Tenant(KeyServer.Tenant) with
             {
-                Extras = (extras ?? new()) with { Pictures = unsigned },
+                Extras = Publish(extras ?? new()),
                 Limits = Accounts.Limits with { StoredBytesMax = storedBytesMax },
             },
-            Accounts.Tenant("tenant-b") with { Extras = new() { Pictures = unsigned } });
+            Accounts.Tenant("tenant-b") with { Extras = Publish(new()) });
         return feed;
     }
+
+    /// <summary>Opens all originals to unsigned URLs.</summary>
+    public static TenantExtras Publish(TenantExtras extras) => extras with
+    {
+        Pictures = new(AllowsUnsigned: true, null),
+        Dialects = OpenOriginals.Name(new([], extras.Presets, extras.Dialects ?? [], AllowsUnsigned: true)),
+    };
 
     public static async Task<OriginalsServer> StartAsync(
         MemoryFeed? feed = null, Action<IServiceCollection>? services = null,

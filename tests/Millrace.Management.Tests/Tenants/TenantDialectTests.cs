@@ -31,18 +31,23 @@ public sealed class TenantDialectTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Put_WithoutThePublishedDirectory_NeverOpensAllOriginals()
+    public async Task Put_WithoutThePublishedDirectory_OpensNoOriginal()
     {
-        const string None = """{"dialects":[]}""";
+        (var tenant, _key, _) = await _server.CreateTenantAsync("b");
         await PutAsync("dialects", """{"dialects":[{"name":"nextjs","baseUrl":"original:///public/"}]}""");
+        Assert.Equal(200, await PutAsync("pictures", """{"unsigned":true}"""));
 
-        int[] statuses =
-        [
-            await PutAsync("pictures", """{"unsigned":true}"""), await PutAsync("dialects", None),
-            await PutAsync("pictures", """{"unsigned":false}"""), await PutAsync("dialects", None),
-        ];
+        Assert.False(await IsOpenWithAsync(""));
+        Assert.True(await IsOpenWithAsync("""{"name":"imgproxy","sources":["original:///"]}"""));
 
-        Assert.Equal([200, 400, 200, 200], statuses);
+        async Task<bool> IsOpenWithAsync(string dialect)
+        {
+            Assert.Equal(200, await PutAsync("dialects", $$"""{"dialects":[{{dialect}}]}"""));
+            var explained = await _server.SendJsonAsync(
+                HttpMethod.Post, "/v1/account/urls:explain", _key,
+                $$"""{"url":"/t/{{tenant}}/unsafe/w:30/plain/original:///a.png"}""");
+            return explained.Json!["valid"]!.GetValue<bool>();
+        }
     }
 
     [Fact]

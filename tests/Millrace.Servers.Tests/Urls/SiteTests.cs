@@ -15,12 +15,12 @@ public sealed class SiteTests
     // Every way in which a URL can be accepted without the signature of a pair.
     private const string UnsignedDialects = """
         "AllowUnsigned": true, "TrustedSignatures": ["trusted"], "Dialects": [
-          { "Name": "imgproxy" },
-          { "Name": "nextjs", "BaseUrl": "original:///", "Sizes": ["30"] },
-          { "Name": "cloudflare", "BaseUrl": "original:///", "Sizes": ["30"] },
-          { "Name": "thumbor", "PathPrefix": "/th", "BaseUrl": "original:///", "AllowUnsigned": true },
-          { "Name": "imgix", "PathPrefix": "/ix", "BaseUrl": "original:///", "AllowUnsigned": true },
-          { "Name": "imagesharp", "PathPrefix": "/is", "BaseUrl": "original:///", "Key": "a2V5",
+          { "Name": "imgproxy", "Sources": ["local:///", "NAMED"] },
+          { "Name": "nextjs", "BaseUrl": "NAMED", "Sizes": ["30"] },
+          { "Name": "cloudflare", "BaseUrl": "NAMED", "Sizes": ["30"] },
+          { "Name": "thumbor", "PathPrefix": "/th", "BaseUrl": "NAMED", "AllowUnsigned": true },
+          { "Name": "imgix", "PathPrefix": "/ix", "BaseUrl": "NAMED", "AllowUnsigned": true },
+          { "Name": "imagesharp", "PathPrefix": "/is", "BaseUrl": "NAMED", "Key": "a2V5",
             "AllowUnsignedFiles": true }
         ]
         """;
@@ -129,44 +129,31 @@ public sealed class SiteTests
     public async Task Sign_WhenTheSettingsServeNoSuchUrl_BuildsItWithThePrefix()
     {
         await using var server = await StartAsync(
-            Site + """ "Dialects": [{ "Name": "nextjs", "BaseUrl": "original:///" }] """);
+            Site + """
+            "Dialects": [{ "Name": "nextjs", "BaseUrl": "original:///", "Sources": ["original:///public/"] }]
+            """);
 
         var built = await server.PostAsync(SignPath, new { source = Original, options = "w:30" });
         var unsigned = await server.PostAsync(SignPath, new { url = "/_next/image?url=%2Fa.png&w=640&q=75" });
 
         Assert.Equal(server.Prefix + Sign(TenantPair, "w:30", Original), (string)built.Json["path"]!);
-        unsigned.AssertError(400, "--unsigned");
+        unsigned.AssertError(400, "allowed sources");
     }
 
-    [Fact]
-    public async Task UnsignedUrls_ReachOriginalsOnlyWhileTheTenantAllowsIt()
+    [Theory]
+    [InlineData("original:///", true)]
+    [InlineData("original:///public/", false)]
+    public async Task UnsignedUrls_ReachOriginalsOnlyIfTheirMountNamesThem(string named, bool isServed)
     {
-        await using var server = await StartAsync(Site + UnsignedDialects);
-        await AssertRejectedAsync();
+        await using var server = await StartAsync(
+            Site + UnsignedDialects.Replace("NAMED", named, StringComparison.Ordinal));
+
+        foreach (var url in UnsignedUrls)
+            Assert.Equal((url, isServed), (url, (await server.GetAsync(url)).Status == 200));
+
+        var explained = await server.PostAsync("/v1/account/urls:explain", new { url = UnsignedUrls[0] });
+        Assert.Equal(isServed, (bool)explained.Json["valid"]!);
         Assert.Equal(30, (await server.GetAsync($"/unsafe/w:30/plain/{LocalFile}")).Width);
-        Assert.Equal(30, (await server.GetAsync(Sign(TenantPair, "w:30", Original))).Width);
-
-        await server.AdminAsync(HttpMethod.Put, "/first/pictures", new { unsigned = true });
-        await server.UntilAsync(UnsignedUrls[0], 200);
-        foreach (var url in UnsignedUrls) Assert.Equal((url, 200), (url, (await server.GetAsync(url)).Status));
-
-        // The results and the parsed URLs are now cached.
-        await server.AdminAsync(HttpMethod.Put, "/first/pictures", new { unsigned = false });
-        await server.UntilAsync(UnsignedUrls[0], 404);
-        await AssertRejectedAsync();
-
-        async Task AssertRejectedAsync()
-        {
-            List<string> served = [];
-            foreach (var url in UnsignedUrls)
-            {
-                var reply = await server.GetAsync(url);
-                if (!reply.Text.Contains("--unsigned", StringComparison.Ordinal)) served.Add($"{reply.Status} {url}");
-            }
-            Assert.True(served.Count == 0, string.Join('\n', served));
-            var explained = await server.PostAsync("/v1/account/urls:explain", new { url = UnsignedUrls[0] });
-            Assert.False((bool)explained.Json["valid"]!);
-        }
     }
 
     [Fact]
@@ -175,7 +162,8 @@ public sealed class SiteTests
         await using var origin = await Origin.StartAsync();
         await using var server = await StartAsync(Site);
         await server.AdminAsync(HttpMethod.Put, "/first/pictures", new { unsigned = true });
-        await server.UntilAsync($"{server.Prefix}/unsafe/w:30/plain/{Original}", 200);
+        await Wait.UntilAsync(async () =>
+            (await server.GetAsync($"{server.Prefix}/unsafe/w:30/plain/{Original}")).Status == 404);
 
         foreach (var (source, status) in new[] { (LocalFile, 400), (origin.Address + "/a.png", 403) })
         {

@@ -34,6 +34,24 @@ public sealed class UnsignedUrlTests
         Assert.Equal(30, (await server.GetAsync(server.Prefix + Sign(TenantPair, "w:30", Original))).Width);
     }
 
+    // This is also the state after the last public mount has been removed from the settings.
+    [Theory]
+    [InlineData(""" "Site": "first", "AllowUnsigned": true """)]
+    [InlineData(""" "Site": "first", "TrustedSignatures": ["unsafe"] """)]
+    public async Task Switches_WithoutAMountThatNamesOriginals_OpenNone(string settings)
+    {
+        await using var server = await StartAsync(settings);
+        string[] originals = ["local:///public/"];
+        server.Images.Write("public/a.png", Png);
+        await server.AdminAsync(HttpMethod.Put, "/first/originals", new { originals });
+
+        await server.AdminAsync(HttpMethod.Put, "/first/pictures", new { unsigned = true });
+        await server.UntilAsync($"{server.Prefix}/unsafe/w:30/plain/local:///public/a.png", 200);
+
+        Assert.Equal(404, (await server.GetAsync(server.Prefix + Private)).Status);
+        Assert.Equal(404, (await server.GetAsync(Private)).Status);
+    }
+
     [Fact]
     public async Task TenantsMount_ServesOriginalsOnlyIfItNamesThem()
     {

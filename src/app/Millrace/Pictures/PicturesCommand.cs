@@ -10,9 +10,8 @@ internal static class PicturesCommand
 {
     private static readonly Option<bool?> Unsigned = new("--unsigned")
     {
-        Description = "Accept unsigned URLs, so that anyone can request any image from the tenant's sources. This "
-            + "opens all originals, unless a dialect publishes a directory of them. Use '--unsigned false' to require "
-            + "signatures again.",
+        Description = "Accept unsigned URLs, so that anyone can request any image from the tenant's sources, and "
+            + "the originals that its dialects name. Use '--unsigned false' to require signatures again.",
     };
 
     private static readonly Option<string?> Fallback = new("--fallback")

@@ -36,6 +36,9 @@ internal sealed record ConfiguredUrl(UrlLocation Location, UrlOwner Owner)
         var owner = new UrlOwner(rules.PathPrefix, options.CreateSigningPolicy(isOpen: false), all)
         {
             MayLackKeys = true,
+
+            // The settings do not tell whether the server runs with --open.
+            IsOpen = options.Site.Length == 0,
         };
         var mounted = all.Where(each => name is null || each.Mount.Dialect.Name == name)
             .FirstOrDefault(each => each.Mount.Matches(location.Host, target))

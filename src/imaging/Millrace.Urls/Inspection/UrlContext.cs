@@ -26,7 +26,7 @@ internal sealed record UrlContext(UrlLocation Location, UrlOwner Owner, OwnerDia
     public UrlParseResult ParseAsSigned()
     {
         var signing = SampleSigning with { SignatureLength = Signing.SignatureLength };
-        var policy = new MountPolicy(Mounted.Mount, Rules, signing, Owner.Originals);
+        var policy = new MountPolicy(Mounted.Mount, Rules, signing, Owner.IsOpen);
         return policy.Parse(Dialect.Sign(UnsignedTarget, signing));
     }
 

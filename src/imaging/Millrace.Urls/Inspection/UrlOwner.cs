@@ -20,15 +20,12 @@ public sealed record UrlOwner(string PathPrefix, SigningPolicy Signing, IReadOnl
     /// <summary>The model that errors refer to.</summary>
     public UrlModel Model { get; init; }
 
-    /// <summary>The originals that unsigned URLs can use.</summary>
-    public UnsignedOriginals Originals { get; init; } = UnsignedOriginals.All;
-
-    private bool PublishesOriginals => Dialects.Any(dialect => CreatePolicy(dialect).PublishesOriginals);
+    /// <summary>Whether the server has no API keys. Otherwise, unsigned URLs reach only the named originals.</summary>
+    public bool IsOpen { get; init; }
 
     /// <summary>Returns the owner of the URLs that name a tenant by their prefix or host name.</summary>
     /// <param name="server">The rules of the server's own URLs.</param>
-    /// <param name="site">The server if the tenant is its site, or null.</param>
-    public static UrlOwner ForTenant(AccountUrls account, ImageUrlRules server, int signatureSize, UrlOwner? site)
+    public static UrlOwner ForTenant(AccountUrls account, ImageUrlRules server, int signatureSize)
     {
         var rules = server.GetInheritedRules() with { Presets = account.Presets };
         var signing = new SigningPolicy(account.NewestPairsFirst, signatureSize)
@@ -37,32 +34,23 @@ public sealed record UrlOwner(string PathPrefix, SigningPolicy Signing, IReadOnl
         };
         var dialects = DialectMount.CreateAll(account.Dialects)
             .Select(mount => new OwnerDialect(mount, mount.Apply(rules), _ => true));
-        var owner = new UrlOwner(server.PathPrefix, signing, [.. dialects]) { Model = UrlModel.Tenant };
-
-        // An owner who publishes a directory does not mean to publish the other originals.
-        var opensAll = account.AllowsUnsigned && !owner.PublishesOriginals && site?.PublishesOriginals != true;
-        return owner with { Originals = opensAll ? UnsignedOriginals.All : UnsignedOriginals.Named };
+        return new(server.PathPrefix, signing, [.. dialects]) { Model = UrlModel.Tenant };
     }
 
     /// <summary>
     /// Returns this server with the pairs, presets and originals of its site. The site's sources are not added, because
     /// they would gain the credentials of the server's origins.
     /// </summary>
-    public UrlOwner WithSite(AccountUrls account)
+    public UrlOwner WithSite(AccountUrls account) => this with
     {
-        var opened = PublishesOriginals ? UnsignedOriginals.Named : UnsignedOriginals.All;
-        return this with
-        {
-            Signing = Signing with { Pairs = [.. account.NewestPairsFirst, .. Signing.Pairs] },
-            Dialects = [.. Dialects.Select(each => each with { Rules = each.Rules.AddPresets(account.Presets) })],
-            Originals = account.AllowsUnsigned ? opened : UnsignedOriginals.Directories,
-            Model = UrlModel.Site,
-        };
-    }
+        Signing = Signing with { Pairs = [.. account.NewestPairsFirst, .. Signing.Pairs] },
+        Dialects = [.. Dialects.Select(each => each with { Rules = each.Rules.AddPresets(account.Presets) })],
+        Model = UrlModel.Site,
+    };
 
     /// <summary>Returns what the URLs of one of <see cref="Dialects"/> may do.</summary>
     public MountPolicy CreatePolicy(OwnerDialect dialect) =>
-        new(dialect.Mount, dialect.Rules, dialect.Mount.Apply(Signing), Originals);
+        new(dialect.Mount, dialect.Rules, dialect.Mount.Apply(Signing), IsOpen);
 
     /// <summary>Selects the dialect of a URL as the server would. Returns null if no dialect matches.</summary>
     internal UrlContext? Find(UrlLocation location) =>

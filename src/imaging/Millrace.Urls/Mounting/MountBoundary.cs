@@ -3,12 +3,12 @@ using System.IO.Enumeration;
 namespace Millrace.Urls.Mounting;
 
 /// <summary>Finds the sources that a mount names in its base URL and its list.</summary>
-internal static class MountBoundary
+public static class MountBoundary
 {
-    private const string Originals = "original:///";
+    public const string AllOriginals = "original:///";
 
     /// <summary>Returns the listed prefixes, and the base URL unless one of them names a part of it.</summary>
-    public static IReadOnlyList<string> GetPrefixes(DialectMount mount, string baseUrl)
+    internal static IReadOnlyList<string> GetPrefixes(DialectMount mount, string baseUrl)
     {
         var listed = mount.Settings.Sources;
         if (baseUrl.Length == 0) return listed;
@@ -17,13 +17,10 @@ internal static class MountBoundary
     }
 
     /// <summary>Returns null for an empty list, which would allow every source.</summary>
-    public static SourceAllowList? ToList(IReadOnlyList<string> prefixes) => prefixes.Count == 0 ? null : new(prefixes);
+    internal static SourceAllowList? ToList(IReadOnlyList<string> prefixes) =>
+        prefixes.Count == 0 ? null : new(prefixes);
 
     public static bool IsOriginal(string source) => source.StartsWith("original:", StringComparison.Ordinal);
-
-    /// <summary>Returns whether a prefix names some of the originals, but not all.</summary>
-    public static bool IsOriginalDirectory(string prefix) =>
-        prefix.StartsWith(Originals, StringComparison.Ordinal) && prefix[Originals.Length..].Trim('*', '/').Length > 0;
 
     // imgproxy's base URL is plain text, which can end inside a name or a query, as in get?file=.
     private static string ToPrefix(string baseUrl)

@@ -2,19 +2,6 @@ using Millrace.Urls.Signing;
 
 namespace Millrace.Urls.Mounting;
 
-/// <summary>The originals that an owner's unsigned URLs can use.</summary>
-public enum UnsignedOriginals
-{
-    /// <summary>Only those in a directory that the mount names, such as <c>original:///public/</c>.</summary>
-    Directories,
-
-    /// <summary>Those that the mount names, even if it names <c>original:///</c>.</summary>
-    Named,
-
-    /// <summary>All of them, unless the mount is restricted to other sources.</summary>
-    All,
-}
-
 /// <summary>
 /// What the URLs of one owner's mount may do. A dialect only parses, and <see cref="Parse(string)"/> then enforces the
 /// same rules for every dialect. Immutable.
@@ -29,27 +16,25 @@ public sealed class MountPolicy
 
     /// <param name="rules">The owner's rules with the mount's settings applied.</param>
     /// <param name="signing">The owner's signing policy with the mount's settings applied.</param>
-    public MountPolicy(DialectMount mount, ImageUrlRules rules, SigningPolicy signing, UnsignedOriginals originals)
+    /// <param name="isOpen">Whether the server has no API keys, so that its originals are not private.</param>
+    public MountPolicy(DialectMount mount, ImageUrlRules rules, SigningPolicy signing, bool isOpen = false)
     {
         (Mount, Rules, Signing) = (mount, rules, signing);
-        var named = MountBoundary.GetPrefixes(mount, rules.BaseUrl);
-        var boundary = MountBoundary.ToList(named);
+        var boundary = MountBoundary.ToList(MountBoundary.GetPrefixes(mount, rules.BaseUrl));
         Restriction = mount.IsUnsigned || mount.Settings.Sources.Count > 0 ? boundary : null;
         _signed = new()
         {
             IsSigned = true,
             Sources = Restriction,
-            AllowsAnyOriginal = true,
+            AllowsOriginals = true,
             AllowsRaw = true,
             AllowsMetadata = true,
             AllowsInfoLocation = true,
         };
-        var mayNameAll = originals == UnsignedOriginals.Named && boundary is not null;
         _unsigned = new()
         {
             Sources = boundary,
-            AllowsAnyOriginal = originals == UnsignedOriginals.All || mayNameAll,
-            OriginalDirectories = MountBoundary.ToList([.. named.Where(MountBoundary.IsOriginalDirectory)]),
+            AllowsOriginals = boundary is not null || isOpen,
             AllowsRaw = NamesOption("raw"),
             AllowsMetadata = NamesOption("strip_metadata") || NamesOption("sm") || NamesOption("metadata"),
             AllowsInfoLocation = NamesOption("info"),
@@ -57,8 +42,8 @@ public sealed class MountPolicy
     }
 
     /// <summary>The policy for a request that is not an image URL. It accepts no signature.</summary>
-    public static MountPolicy Closed { get; } = new(
-        DialectMount.Default, ImageUrlRules.Default, new([], UrlSignature.BytesMax), UnsignedOriginals.Directories);
+    public static MountPolicy Closed { get; } =
+        new(DialectMount.Default, ImageUrlRules.Default, new([], UrlSignature.BytesMax));
 
     public DialectMount Mount { get; }
 
@@ -68,12 +53,6 @@ public sealed class MountPolicy
 
     /// <summary>The list that every source and every redirect must match, or null if the mount has none.</summary>
     public SourceAllowList? Restriction { get; }
-
-    /// <summary>Whether unsigned URLs can use a directory of originals that the mount names.</summary>
-    public bool PublishesOriginals => AcceptsUnsigned && _unsigned.OriginalDirectories is not null;
-
-    /// <summary>Whether any URL that has options is accepted without a signature.</summary>
-    private bool AcceptsUnsigned => Signing.AllowsUnsigned || !Mount.Dialect.HasSignatures;
 
     public UrlGrant GetGrant(ParsedUrl url) => url.IsSigned ? _signed : _unsigned;
 

@@ -17,11 +17,8 @@ public sealed record UrlGrant
     /// <summary>The sources that the URL can name, or null if only the owner's list applies.</summary>
     public SourceAllowList? Sources { get; init; }
 
-    /// <summary>Whether the URL can name every original that <see cref="Sources"/> allows.</summary>
-    public bool AllowsAnyOriginal { get; init; }
-
-    /// <summary>The directories of originals that the URL can name in any case, or null if there are none.</summary>
-    public SourceAllowList? OriginalDirectories { get; init; }
+    /// <summary>Whether the URL can name the originals that <see cref="Sources"/> allows.</summary>
+    public bool AllowsOriginals { get; init; }
 
     /// <summary>Whether the response can be the exact bytes of the source, which need not be an image.</summary>
     public bool AllowsRaw { get; init; }
@@ -38,7 +35,7 @@ public sealed record UrlGrant
         foreach (var source in parsed.GetSources())
         {
             if (Sources?.AllowsSource(source) == false) return new SourceOutsideMount(source, IsEncrypted(parsed));
-            if (MountBoundary.IsOriginal(source) && !AllowsOriginal(source)) return new SignatureRequired();
+            if (MountBoundary.IsOriginal(source) && !AllowsOriginals) return new SignatureRequired();
         }
         return null;
     }
@@ -54,8 +51,6 @@ public sealed record UrlGrant
             Warnings = [.. url.Warnings, MetadataWarning],
         };
     }
-
-    private bool AllowsOriginal(string source) => AllowsAnyOriginal || OriginalDirectories?.Allows(source) == true;
 
     private static bool IsEncrypted(ParsedUrl parsed) =>
         parsed is ParsedImageUrl { Url.IsSourceEncrypted: true } or ParsedInfoUrl { Url.IsSourceEncrypted: true };

@@ -24,8 +24,8 @@ public static class UrlModelHints
 {
     /// <summary>The reason that an unsigned URL cannot name an original.</summary>
     public const string SignatureRequired = "This original is not published. Sign the URL, or publish its directory "
-        + "with a dialect whose base URL is like original:///public/. If no dialect does that, 'millrace pictures "
-        + "change NAME --unsigned' opens all originals.";
+        + "with a dialect whose base URL is like original:///public/. A URL that names no tenant also needs "
+        + "Pictures:Site.";
 
     /// <summary>The reason that a URL cannot name a source outside its mount.</summary>
     public const string OutsideMount = "The source is not in the list of allowed sources. It must be under the "

@@ -7,7 +7,7 @@ namespace Millrace.Core.Api;
 public sealed record PicturesForm
 {
     [Description("Whether unsigned URLs are accepted. If true, anyone can request any image from the tenant's "
-        + "sources.")]
+        + "sources, and the originals that its dialects name.")]
     [SuppressMessage("Naming", "CA1720", Justification = "The name is a released JSON field.")]
     public required bool Unsigned { get; init; }
 

@@ -41,9 +41,7 @@ internal sealed class TenantExtrasDto
             ? null
             : extras.Presets.ToDictionary(preset => preset.Key, preset => (string?)preset.Value),
         Hosts = ToListOrNull<string, string>(extras.Hosts, host => host),
-        Pictures = extras.Pictures is { } terms
-            ? new ImageUrlSettingsDto { Unsigned = terms.AllowsUnsigned, Fallback = terms.Fallback }
-            : null,
+        Pictures = extras.Pictures is { } terms ? ImageUrlSettingsDto.From(terms) : null,
         Dialects = ToListOrNull(extras.Dialects ?? [], dialect => dialect),
         Endpoints = ToListOrNull(extras.Endpoints, TenantEndpointDto.From),
         Budgets = ToListOrNull(extras.Budgets ?? [], budget => budget),
@@ -81,7 +79,7 @@ internal sealed class TenantExtrasDto
             Originals = NullIfEmpty(originals),
             Presets = presets,
             Hosts = hosts,
-            Pictures = Pictures is null ? null : new ImageUrlSettings(Pictures.Unsigned, Pictures.Fallback),
+            Pictures = Pictures?.ToSettings(),
             Endpoints = endpoints,
             Regions = regions,
         };
@@ -155,9 +153,21 @@ internal sealed class AllowedSourceDto
 /// <summary>The wire format of <see cref="ImageUrlSettings"/>.</summary>
 internal sealed class ImageUrlSettingsDto
 {
+    /// <summary>See <see cref="ImageUrlSettings.IsOldSwitch"/>.</summary>
     public bool Unsigned { get; set; }
 
+    public bool UnsignedSources { get; set; }
+
     public string? Fallback { get; set; }
+
+    public static ImageUrlSettingsDto From(ImageUrlSettings settings) => new()
+    {
+        Unsigned = settings is { AllowsUnsigned: true, IsOldSwitch: true },
+        UnsignedSources = settings.AllowsUnsigned,
+        Fallback = settings.Fallback,
+    };
+
+    public ImageUrlSettings ToSettings() => new(Unsigned || UnsignedSources, Fallback) { IsOldSwitch = Unsigned };
 }
 
 /// <summary>The wire format of a <see cref="TenantEndpoint"/>.</summary>

@@ -26,8 +26,7 @@ public sealed record ImageServingOptions : IValidatableObject
 
     /// <summary>
     /// Tenant ID under which the server's own URLs are recorded if <c>Site</c> is not set. These are the URLs that
-    /// select no tenant by host name or by <c>/t/TENANT/</c>. Unlike with <c>Site</c>, unsigned URLs can use this
-    /// tenant's originals without its permission. Default: <c>open</c>.
+    /// select no tenant by host name or by <c>/t/TENANT/</c>. Default: <c>open</c>.
     /// </summary>
     [Required, StringLength(IdentityNames.LengthMax)] public string Tenant { get; init; } = DefaultTenant;
 

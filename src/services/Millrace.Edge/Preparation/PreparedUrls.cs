@@ -64,7 +64,7 @@ internal sealed class PreparedUrls(
         var malformed = Array.Find(entry.Trim('/').Split('/'), option => !option.Contains(':'));
         if (malformed is not null && !owner.Rules.OnlyPresets)
             return Reject($"'{malformed}' is not an option of the form NAME:VALUE");
-        var policy = new MountPolicy(owner.Mount, owner.Rules, Signing, UnsignedOriginals.Directories);
+        var policy = new MountPolicy(owner.Mount, owner.Rules, Signing);
         var target = $"/unsafe/{entry.Trim('/')}/plain/{Uri.EscapeDataString(source)}";
         var result = policy.Parse(owner.Mount.Dialect.Sign(target, Signing));
         if (result is InvalidUrl invalid) return Reject($"'{entry}': {invalid.Error.ToString().TrimEnd('.')}");

@@ -27,7 +27,7 @@ public sealed record EdgeUrlSettings(ImageUrlRules Rules, int SignatureSize)
 internal sealed class TenantUrls(
     TenantView tenant, TenantExtras extras, EdgeUrlSettings edge, string? publicUrl, bool isSite)
 {
-    private readonly UrlOwner _owner = CreateOwner(extras, edge, isSite);
+    private readonly UrlOwner _owner = CreateOwner(extras, edge);
     private readonly UrlOwner? _site = isSite && edge.Server is { } server ? CreateSite(extras, server) : null;
 
     /// <summary>
@@ -110,9 +110,9 @@ internal sealed class TenantUrls(
 
     private bool IsOnOwnHost(UrlLocation location) => extras.Hosts.Contains(location.Host);
 
-    private static UrlOwner CreateOwner(TenantExtras extras, EdgeUrlSettings edge, bool isSite)
+    private static UrlOwner CreateOwner(TenantExtras extras, EdgeUrlSettings edge)
     {
-        var owner = UrlOwner.ForTenant(ToAccount(extras), edge.Rules, edge.SignatureSize, isSite ? edge.Server : null);
+        var owner = UrlOwner.ForTenant(extras.ToAccountUrls(), edge.Rules, edge.SignatureSize);
         var dialects = owner.Dialects.Select(
             dialect => dialect with { AllowsSource = extras.AllowsSource });
         return owner with { Dialects = [.. dialects] };
@@ -120,11 +120,8 @@ internal sealed class TenantUrls(
 
     private static UrlOwner CreateSite(TenantExtras extras, UrlOwner server)
     {
-        var site = server.WithSite(ToAccount(extras));
+        var site = server.WithSite(extras.ToAccountUrls());
         var dialects = site.Dialects.Select(dialect => dialect with { AllowsSource = dialect.ServerAllowsSource });
         return site with { Dialects = [.. dialects] };
     }
-
-    private static AccountUrls ToAccount(TenantExtras extras) =>
-        new(extras.SigningPairs, extras.Presets, extras.Dialects ?? [], extras.Pictures is { AllowsUnsigned: true });
 }

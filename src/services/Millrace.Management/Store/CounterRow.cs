@@ -20,4 +20,7 @@ internal sealed class CounterRow
 
     /// <summary>An encrypted test value, used to verify that a replica has the correct encryption key.</summary>
     public byte[]? SealCheck { get; set; }
+
+    /// <summary>Whether the mounts of all tenants name their open originals, which takes a migration.</summary>
+    public bool NamesOriginals { get; set; }
 }

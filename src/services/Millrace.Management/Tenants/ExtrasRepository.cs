@@ -89,6 +89,16 @@ public sealed class ExtrasRepository
         ? new TenantExtras()
         : JsonSerializer.Deserialize(_sealing.Decrypt(row.Extras, row.Id), StoreJson.Default.TenantExtras)!;
 
+    /// <summary>Stores a tenant's settings under a new revision, without validating them.</summary>
+    internal void Store(Change change, TenantRow row, TenantExtras before, TenantExtras after)
+    {
+        row.Extras = _sealing.Encrypt(Serialize(after), row.Id);
+        change.Audit(ChangeAction, $"tenant/{row.Id}", ExtrasAuditText.Format(before), ExtrasAuditText.Format(after));
+    }
+
+    private static byte[] Serialize(TenantExtras extras) =>
+        JsonSerializer.SerializeToUtf8Bytes(extras, StoreJson.Default.TenantExtras);
+
     private async Task<ManagementError?> ApplyAsync(
         Change change, TenantRow row, Func<TenantExtras, Result<TenantExtras, ManagementError>> edit)
     {
@@ -104,13 +114,11 @@ public sealed class ExtrasRepository
 
     private ManagementError? Save(Change change, TenantRow row, TenantExtras before, TenantExtras after, int bytesMax)
     {
-        var text = JsonSerializer.SerializeToUtf8Bytes(after, StoreJson.Default.TenantExtras);
-        if (text.AsSpan().SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(before, StoreJson.Default.TenantExtras)))
-            return null;
+        var text = Serialize(after);
+        if (text.AsSpan().SequenceEqual(Serialize(before))) return null;
         if (text.Length > bytesMax)
             return ManagementError.Limit($"The total size of a tenant's settings must not exceed {bytesMax} bytes.");
-        row.Extras = _sealing.Encrypt(text, row.Id);
-        change.Audit(ChangeAction, $"tenant/{row.Id}", ExtrasAuditText.Format(before), ExtrasAuditText.Format(after));
+        Store(change, row, before, after);
         return null;
     }
 
@@ -144,10 +152,7 @@ public sealed class ExtrasRepository
 
     private static string? Check(TenantExtras before, TenantExtras after) =>
         Check(after) ?? TenantDialectCheck.Check(after)
-        ?? (ReferenceEquals(before.Dialects, after.Dialects) ? null : CheckDialectChange(before, after));
-
-    private static string? CheckDialectChange(TenantExtras before, TenantExtras after) =>
-        TenantDialectCheck.CheckOriginals(before, after) ?? TenantDialectCheck.CheckSources(after);
+        ?? (ReferenceEquals(before.Dialects, after.Dialects) ? null : TenantDialectCheck.CheckSources(after));
 
     private static string? Check(TenantExtras extras) =>
         CheckPairs(extras.SigningPairs) ?? CheckSources(extras.Sources) ?? CheckOriginals(extras.Originals ?? [])

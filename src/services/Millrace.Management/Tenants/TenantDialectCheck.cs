@@ -1,9 +1,7 @@
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
-using Millrace.Urls;
-using Millrace.Urls.Inspection;
+using Millrace.Imaging.Dialects;
 using Millrace.Urls.Mounting;
-using Millrace.Urls.Signing;
 
 namespace Millrace.Management.Tenants;
 
@@ -23,7 +21,7 @@ internal static class TenantDialectCheck
         if (dialects.Any(each => each.Sizes.Count > SizesMax)) return $"A dialect can have at most {SizesMax} sizes.";
         if (dialects.Any(each => ExceedsLimits(each.Sources)))
             return $"A dialect can have at most {SourcesMax} sources of at most {SourceLengthMax} characters each.";
-        return DialectSettingsCheck.Check(dialects) ?? GetUnsigned(extras).Where(mount => !mount.RestrictsSizes)
+        return DialectSettingsCheck.Check(dialects) ?? GetUnsigned(extras).Where(NeedsSizes)
             .Select(mount => $"The dialect {mount.Dialect.Name} would accept unsigned URLs of any size at the tenant's "
                 + "expense. List the allowed sizes for this dialect.")
             .FirstOrDefault();
@@ -35,25 +33,18 @@ internal static class TenantDialectCheck
     /// </summary>
     public static string? CheckSources(TenantExtras extras) =>
         extras is { Sources.Count: 0, Originals: null or [] }
-        && GetUnsigned(extras).FirstOrDefault(each => !OriginalPath.IsSource(each.Settings.BaseUrl)) is { } mount
+        && GetUnsigned(extras).FirstOrDefault(each => !NamesOriginals(each.Settings)) is { } mount
             ? $"The dialect {mount.Dialect.Name} accepts unsigned URLs, so it requires allowed sources. Set the "
                 + "tenant's sources first, or set the dialect's base URL to a directory such as original:///public/."
             : null;
 
-    /// <summary>Checks that a change of the dialects does not open all originals.</summary>
-    public static string? CheckOriginals(TenantExtras before, TenantExtras after) =>
-        !OpensAllOriginals(before) && OpensAllOriginals(after)
-            ? "Without a dialect that publishes a directory, unsigned URLs could use all originals. Require signatures "
-                + "first, with 'millrace pictures change NAME --unsigned false'."
-            : null;
+    private static bool NamesOriginals(DialectSettings dialect) =>
+        OriginalPath.IsSource(dialect.BaseUrl) || dialect.Sources.Any(OriginalPath.IsSource);
 
-    private static bool OpensAllOriginals(TenantExtras extras)
-    {
-        var allowsUnsigned = extras.Pictures?.AllowsUnsigned == true;
-        var account = new AccountUrls([], extras.Presets, extras.Dialects ?? [], allowsUnsigned);
-        var owner = UrlOwner.ForTenant(account, ImageUrlRules.Default, UrlSignature.BytesMax, site: null);
-        return owner.Originals == UnsignedOriginals.All;
-    }
+    // The switch opens the default mount in any size, and naming all originals needs an entry in its place.
+    private static bool NeedsSizes(DialectMount mount) => !mount.RestrictsSizes
+        && (mount.IsUnsigned || !mount.Settings.Sources.Contains(MountBoundary.AllOriginals)
+            || mount.Dialect != UrlDialects.Default);
 
     private static bool ExceedsLimits(IReadOnlyList<string> sources) =>
         sources.Count > SourcesMax || sources.Any(source => source is { Length: > SourceLengthMax });

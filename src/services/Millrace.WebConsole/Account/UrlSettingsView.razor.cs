@@ -7,8 +7,8 @@ namespace Millrace.WebConsole.Account;
 public sealed partial class UrlSettingsView
 {
     private const string Risk =
-        "Anyone can request your sources in any size, and the conversions are billed to you. This includes all of your "
-        + "originals, unless a dialect publishes a directory of them.";
+        "Anyone can request your sources in any size, and the conversions are billed to you. This includes the "
+        + "originals that your dialects name, and no others.";
 
     private Remote<PicturesForm> _settings = null!;
 

@@ -34,7 +34,7 @@ internal sealed class OpenAccountEndpoints(
         "With --open, URLs are signed only for requests from this machine to localhost or a loopback address.");
 
     private readonly UrlOwner _owner =
-        new(rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true), dialects.All);
+        new(rules.PathPrefix, options.Value.CreateSigningPolicy(isOpen: true), dialects.All) { IsOpen = true };
 
     /// <summary>Maps the endpoints if API keys are disabled.</summary>
     public static void Map(IEndpointRouteBuilder routes, IServiceProvider services)

@@ -43,7 +43,11 @@ internal sealed class OwnerMounts(UrlOwner server, ImageUrlRules rules, string? 
 
     private OwnerMount[] CreateForTenant(TenantExtras extras, bool isSite)
     {
-        var owner = UrlOwner.ForTenant(ToAccount(extras), rules, server.Signing.SignatureSize, isSite ? server : null);
+        // Edges are upgraded before management, which only then names the open originals in the tenant's mounts.
+        var account = ToAccount(extras);
+        if (extras.Pictures is { IsOldSwitch: true } && OpenOriginals.AreImplied(account, isSite ? server : null))
+            account = account with { Dialects = OpenOriginals.Name(account) };
+        var owner = UrlOwner.ForTenant(account, rules, server.Signing.SignatureSize);
         var sources = SourcePolicy.ForTenant(extras.Sources, extras.Originals);
         return [.. owner.Dialects.Select(each => Create(owner.CreatePolicy(each), sources, extras.Pictures?.Fallback))];
     }

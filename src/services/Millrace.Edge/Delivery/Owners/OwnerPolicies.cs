@@ -7,6 +7,7 @@ using Millrace.Edge.Http.Regions;
 using Millrace.Identity.Following;
 using Millrace.Imaging.Formats;
 using Millrace.Urls;
+using Millrace.Urls.Inspection;
 using Millrace.Urls.Mounting;
 
 namespace Millrace.Edge.Delivery.Owners;
@@ -28,7 +29,7 @@ internal sealed class OwnerPolicies(
     private const string TenantPrefix = "/t/";
 
     private readonly OwnerMounts _mounts = new(
-        new(rules.PathPrefix, options.Value.CreateSigningPolicy(identities is null && withoutApi is null), server.All),
+        CreateServer(options.Value, rules, server, isOpen: identities is null && withoutApi is null),
         rules, options.Value.FallbackSource, hasApi: withoutApi is null);
 
     /// <param name="host">The lowercase host name, without a port.</param>
@@ -66,6 +67,10 @@ internal sealed class OwnerPolicies(
         return ofServer.Concat(ofTenant)
             .Select(mount => new OwnerPolicy(caller, mount.Policy, mount.Sources, effective, mount.Fallback));
     }
+
+    private static UrlOwner CreateServer(
+        ImageServingOptions options, ImageUrlRules rules, ServerDialects server, bool isOpen) =>
+        new(rules.PathPrefix, options.CreateSigningPolicy(isOpen), server.All) { IsOpen = isOpen };
 
     private Result<Ownership, Problem> FindOwner(string host, string target)
     {

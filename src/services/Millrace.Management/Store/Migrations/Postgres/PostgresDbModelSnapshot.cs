@@ -79,6 +79,9 @@ namespace Millrace.Management.Store.Migrations.Postgres
                     b.Property<long>("Horizon")
                         .HasColumnType("bigint");
 
+                    b.Property<bool>("NamesOriginals")
+                        .HasColumnType("boolean");
+
                     b.Property<long>("Revision")
                         .HasColumnType("bigint");
 
@@ -96,6 +99,7 @@ namespace Millrace.Management.Store.Migrations.Postgres
                             DigestEntries = 0L,
                             DigestSum = 0L,
                             Horizon = 0L,
+                            NamesOriginals = false,
                             Revision = 0L
                         });
                 });

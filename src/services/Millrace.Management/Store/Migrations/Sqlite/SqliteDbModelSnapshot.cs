@@ -74,6 +74,9 @@ namespace Millrace.Management.Store.Migrations.Sqlite
                     b.Property<long>("Horizon")
                         .HasColumnType("INTEGER");
 
+                    b.Property<bool>("NamesOriginals")
+                        .HasColumnType("INTEGER");
+
                     b.Property<long>("Revision")
                         .HasColumnType("INTEGER");
 
@@ -91,6 +94,7 @@ namespace Millrace.Management.Store.Migrations.Sqlite
                             DigestEntries = 0L,
                             DigestSum = 0L,
                             Horizon = 0L,
+                            NamesOriginals = false,
                             Revision = 0L
                         });
                 });
