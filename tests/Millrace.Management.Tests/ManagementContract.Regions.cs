@@ -47,6 +47,31 @@ public abstract partial class ManagementContract
     }
 
     [Fact]
+    public async Task RegionCredential_IsRetiredOnlyIfItWasValidAndHasEnded()
+    {
+        var app = await OpenAsync(Time);
+        var (now, hour) = (Time.GetUtcNow(), TimeSpan.FromHours(1));
+        List<string> issued = ["mf_unknown", await CreateRegionAsync(app, "eu")];
+
+        await RotateAsync(hour);
+        await AssertRetiredAsync(now, false, false, false);
+        await AssertRetiredAsync(now + hour, false, true, false);
+        await RotateAsync(hour);
+        await AssertRetiredAsync(now, false, true, false, false);
+        await RotateAsync(TimeSpan.Zero);
+        await AssertRetiredAsync(now - hour, false, true, true, true, false);
+        await RotateAsync(hour);
+        AssertSuccess(await app.Regions.RemoveAsync(TestApp.Actor, "eu", Cancel));
+        await AssertRetiredAsync(now, false, true, true, true, true, true);
+
+        async Task RotateAsync(TimeSpan overlap) =>
+            issued.Add(AssertSuccess(await app.Regions.RotateAsync(TestApp.Actor, "eu", overlap, Cancel)).Credential);
+
+        async Task AssertRetiredAsync(DateTimeOffset at, params bool[] expected) => Assert.Equal(
+            expected, await Task.WhenAll(issued.Select(each => app.Regions.IsRetiredAsync(each, at, Cancel))));
+    }
+
+    [Fact]
     public async Task LiveEdges_AreCountedPerRegion_AndUnnamedEdgesBelongToTheOldest()
     {
         var app = await OpenAsync(Time);

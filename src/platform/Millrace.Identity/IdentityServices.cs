@@ -29,6 +29,7 @@ public static class IdentityServices
         services.AddSettings<IdentityOptions>();
         services.AddSingleton<IdentityCache>();
         services.AddSingleton<ITenantDirectory>(provider => provider.GetRequiredService<IdentityCache>());
+        services.AddSingleton<CredentialRetirement>();
         services.AddSingleton<IdentityMetrics>();
         services.AddSingleton<SnapshotLoader>();
         services.AddRegionDirectory();

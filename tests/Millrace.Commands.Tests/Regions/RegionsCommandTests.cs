@@ -82,19 +82,50 @@ public sealed class RegionsCommandTests : IAsyncLifetime, IDisposable
     {
         var credential = Write("credential", await CreateRegionAsync());
 
-        await using var edge = MillraceProcess.Start(
-            [
-                "edge", "--urls", "http://127.0.0.1:0", "--internal-urls", "http://127.0.0.1:0", "--management", _url,
-                "--brokers", "amqp://127.0.0.1:1", "--secret-file", _data["shared"], "--feed-secret-file", credential,
-            ],
-            ("MILLRACE_RABBIT_USER", "user"), ("MILLRACE_RABBIT_PASSWORD", "password"),
-            ("Metering__Enabled", "false"));
+        await using var edge = StartEdge(credential);
         await Wait.UntilAsync(
             () => edge.HasExited || edge.Errors.Contains("Metering:Region", StringComparison.Ordinal),
             "the edge logs the mismatch");
 
         Assert.Matches("'eu'.*Metering:Region", edge.Errors);
     }
+
+    [Fact]
+    public async Task Edge_AfterARotationWithoutOverlap_RejectsApiKeysAndSaysWhy()
+    {
+        var credential = Write("credential", await CreateRegionAsync());
+        await GetJsonAsync("plans", "put", "standard", Write("plan.json", Plan));
+        await GetJsonAsync("tenants", "create", "--name", "Acme");
+        var key = (string)(await GetJsonAsync("keys", "create", "Acme", "--scopes", "usage"))["key"]!;
+        await using var edge = StartEdge(credential, ("Metering__Region", "eu"), ("Identity__Wait", "00:00:00.100"));
+        using var client = await edge.ConnectAsync();
+        client.DefaultRequestHeaders.Authorization = new("Bearer", key);
+
+        // This edge has no workers, so the response about the scope shows that it accepts the key.
+        await UntilResponseHasAsync("scope-missing");
+        await GetJsonAsync("regions", "rotate", "eu", "--overlap", "0");
+
+        await UntilResponseHasAsync("retired");
+        await Wait.UntilAsync(() => edge.Errors.Contains("was retired", StringComparison.Ordinal), "it is logged");
+
+        Task UntilResponseHasAsync(string text) => Wait.UntilAsync(
+            async () =>
+            {
+                using var response = await client.PostAsync("/v1/images:convert", null, Cancel);
+                return (await response.Content.ReadAsStringAsync(Cancel)).Contains(text, StringComparison.Ordinal);
+            },
+            $"the response contains '{text}'");
+    }
+
+    private MillraceProcess StartEdge(string credential, params (string, string)[] settings) => MillraceProcess.Start(
+        [
+            "edge", "--urls", "http://127.0.0.1:0", "--internal-urls", "http://127.0.0.1:0", "--management", _url,
+            "--brokers", "amqp://127.0.0.1:1", "--secret-file", _data["shared"], "--feed-secret-file", credential,
+        ],
+        [
+            ("MILLRACE_RABBIT_USER", "user"), ("MILLRACE_RABBIT_PASSWORD", "password"), ("Metering__Enabled", "false"),
+            .. settings,
+        ]);
 
     private async Task<string> CreateRegionAsync() => (string)(await GetJsonAsync(
         "regions", "create", "eu", "--url", "https://eu.test", "--store", "http://s3:9000/usage"))["credential"]!;

@@ -28,6 +28,8 @@ internal sealed class FeedServer : StubServer
     /// <summary>Whether the server accepts requests but never responds.</summary>
     public bool IsSilent { get; set; }
 
+    public bool IsSecretRetired { get; set; }
+
     /// <summary>A snapshot waits for this task after its first page.</summary>
     public Task SnapshotPause { get; set; } = Task.CompletedTask;
 
@@ -53,7 +55,9 @@ internal sealed class FeedServer : StubServer
         if (IsSilent) await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
         var query = context.Request.Query;
         var reader = IdentityProtocol.ParseReader(query[IdentityProtocol.Reader], query[IdentityProtocol.Role]);
-        if (context.Request.Headers.Authorization != "Bearer " + Secret) context.Response.StatusCode = 401;
+        var isAccepted = !IsSecretRetired && context.Request.Headers.Authorization == "Bearer " + Secret;
+        if (IsSecretRetired) context.Response.Headers[IdentityProtocol.CredentialRetiredHeader] = "true";
+        if (!isAccepted) context.Response.StatusCode = 401;
         else if (reader is null) context.Response.StatusCode = 400;
         else await RespondAsync(context, reader, context.Request.Path.Value!, context.RequestAborted);
     }

@@ -167,6 +167,20 @@ public sealed class HttpIdentityFeedTests : IDisposable
 
         Assert.Contains("401", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("another-secret", refusal.ToString(), StringComparison.Ordinal);
+        Assert.False(refusal.IsCredentialRetired);
+    }
+
+    [Fact]
+    public async Task Request_WithRetiredSecret_ReportsThatEvenIfTheNextAddressIsDown()
+    {
+        await using var server = await FeedServer.StartAsync(CreateFeed(1));
+        server.IsSecretRetired = true;
+        using var feed = FeedServer.Client(_folder, server.Address, DeadAddress());
+
+        var refusal = await Assert.ThrowsAsync<IdentityFeedException>(
+            async () => await feed.GetDigestAsync(Edge, Cancel));
+
+        Assert.True(refusal.IsCredentialRetired);
     }
 
     [Fact]

@@ -47,8 +47,9 @@ internal static class KeysCommand
             "rotate", "Replaces an API key and prints the new key, which is shown only once.",
             $"tenants/{Tenant}/keys/{Key}:rotate?overlapSeconds={Overlap}").Send(HttpMethod.Post),
         new AdminCommand(
-            "revoke", "Permanently revokes an API key. Takes effect on all edges within seconds.",
-            $"tenants/{Tenant}/keys/{Key}").Delete($"Revoked {Key}."));
+            "revoke", "Permanently revokes an API key. Edges that reach management reject it within seconds.",
+            $"tenants/{Tenant}/keys/{Key}")
+            .Delete($"Revoked {Key}. An edge that is cut off from management accepts the key until it reconnects."));
 
     private static JsonObject CreateBody(ParseResult parsed)
     {

@@ -169,4 +169,7 @@ public sealed class IdentityFeedException : Exception
 
     /// <summary>Whether the management service rejected the credential, which only an operator can fix.</summary>
     public bool IsCredentialRejected { get; init; }
+
+    /// <summary>Whether the rejected credential was retired, rather than unknown, as after a restore.</summary>
+    public bool IsCredentialRetired { get; init; }
 }

@@ -50,6 +50,9 @@ public static class IdentityProtocol
     /// <summary>The header of a 403 response that names the region to which the feed credential belongs.</summary>
     public const string CredentialRegionHeader = "Millrace-Credential-Region";
 
+    /// <summary>The header of a 401 response to a feed credential that was valid, and has been retired.</summary>
+    public const string CredentialRetiredHeader = "Millrace-Credential-Retired";
+
     /// <summary>The query parameter for the last revision that the reader has applied.</summary>
     public const string After = "after";
 

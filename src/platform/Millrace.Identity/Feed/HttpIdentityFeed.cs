@@ -161,9 +161,9 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
                 Volatile.Write(ref _addressIndex, turn);
                 return answer;
             }
-            catch (IdentityFeedException) when (tries < _addresses.Length)
+            catch (IdentityFeedException exception) when (tries < _addresses.Length && !exception.IsCredentialRetired)
             {
-                // Try the next URL. If all URLs fail, the last exception propagates.
+                // Try the next URL. The last exception propagates, so it could hide a retirement.
             }
         }
     }
@@ -203,13 +203,25 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
         using var failed = response;
         var message = $"The management service at {address} returned status {(int)failed.StatusCode}.";
         throw GetCredentialAdvice(failed) is { } advice
-            ? new IdentityFeedException($"{message} {advice}") { IsCredentialRejected = true }
+            ? new IdentityFeedException($"{message} {advice}")
+            {
+                IsCredentialRejected = true,
+                IsCredentialRetired = IsRetirement(failed),
+            }
             : new IdentityFeedException(message);
     }
+
+    private static bool IsRetirement(HttpResponseMessage response) =>
+        response.Headers.Contains(IdentityProtocol.CredentialRetiredHeader);
 
     // Returns null if the response is not a rejection of the credential.
     private string? GetCredentialAdvice(HttpResponseMessage response)
     {
+        if (IsRetirement(response))
+        {
+            return $"The feed credential in '{_options.SecretFile}' was retired. Replace it with the region's current "
+                + "credential, and restart this process.";
+        }
         if (response.StatusCode == HttpStatusCode.Unauthorized)
         {
             return $"The secret in '{_options.SecretFile}' is not the feed credential of an active region or the "

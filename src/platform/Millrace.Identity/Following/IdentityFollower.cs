@@ -14,7 +14,7 @@ namespace Millrace.Identity.Following;
 internal sealed partial class IdentityFollower(
     IIdentityFeed feed, IdentityCache known, SnapshotLoader snapshots, IdentityReader reader, FeedBackoff backoff,
     IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time, ILogger<IdentityFollower> log,
-    ProcessAcceptance? acceptance = null) : BackgroundService
+    ProcessAcceptance? acceptance = null, CredentialRetirement? retirement = null) : BackgroundService
 {
     // The delay before the next comparison when the table and the digest are at different revisions.
     private static readonly TimeSpan CompareSoon = TimeSpan.FromSeconds(1);
@@ -55,6 +55,8 @@ internal sealed partial class IdentityFollower(
                 await LoadSnapshotAsync(cause, cancellationToken);
             if (known.Table is not { } table) return backoff.RecordFailure();
             var hasMore = await ApplyChangesAsync(table, cancellationToken);
+            if (!hasMore) EndRetirement();
+
             // Skip the comparison while a snapshot is required, because the management database may have been restored
             // from a backup and is not trusted until that snapshot is accepted.
             if (_pendingSnapshot != SnapshotCause.Asked && IsComparisonDue())
@@ -80,6 +82,12 @@ internal sealed partial class IdentityFollower(
             LogBug(exception);
             return backoff.RecordFailure();
         }
+    }
+
+    // The table has all revocations, unless it has diverged from the management database.
+    private void EndRetirement()
+    {
+        if (_pendingSnapshot != SnapshotCause.Asked) retirement?.Clear();
     }
 
     // An operator may repair the management database before the next snapshot is allowed, so keep polling at least as
@@ -119,8 +127,11 @@ internal sealed partial class IdentityFollower(
     private async Task<bool> ApplyChangesAsync(IdentityTable table, CancellationToken cancellationToken)
     {
         var (position, newest) = (table.Position, table.HighestRevision);
+
+        // After a retirement, API keys are rejected until this call returns.
+        var wait = retirement is { IsRetired: true } ? TimeSpan.Zero : _options.Wait;
         var page = await CallAsync(
-            token => feed.GetChangesAsync(reader, position, _options.Wait, token), _options.Wait, cancellationToken);
+            token => feed.GetChangesAsync(reader, position, wait, token), wait, cancellationToken);
         if (page.NeedsSnapshot || page.Head < newest)
         {
             // The required changes were pruned or the database was restored, so the local data has diverged. The time
@@ -203,16 +214,19 @@ internal sealed partial class IdentityFollower(
     private void ScheduleComparison(TimeSpan wait) =>
         _compareAt = time.GetTimestamp() + (long)(wait.TotalSeconds * time.TimestampFrequency);
 
+    // Unlike an outage, a rejection does not end without an operator, so it is logged before the data is old.
+    private void ReportRejection(IdentityFeedException exception)
+    {
+        if (exception.IsCredentialRetired) retirement?.Record();
+        acceptance?.Management.Reject();
+        if (!_isRejectionLogged) LogRejected(exception.Message);
+        _isRejectionLogged = true;
+    }
+
     private void ReportFailure(IdentityFeedException exception)
     {
         var reason = exception.Message;
-        if (exception.IsCredentialRejected) acceptance?.Management.Reject();
-        // Unlike an outage, a rejection does not end without an operator, so it is logged before the data is old.
-        if (exception.IsCredentialRejected && !_isRejectionLogged)
-        {
-            _isRejectionLogged = true;
-            LogRejected(reason);
-        }
+        if (exception.IsCredentialRejected) ReportRejection(exception);
         if (known.Age is not { } age)
         {
             LogNothingKnown(reason);

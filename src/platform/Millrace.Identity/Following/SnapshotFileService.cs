@@ -12,8 +12,8 @@ namespace Millrace.Identity.Following;
 /// Does nothing if no directory is configured.
 /// </summary>
 internal sealed partial class SnapshotFileService(
-    IdentityCache known, IdentityMetrics metrics, IOptions<IdentityOptions> options, TimeProvider time,
-    ILogger<SnapshotFileService> log) : BackgroundService
+    IdentityCache known, CredentialRetirement retirement, IdentityMetrics metrics, IOptions<IdentityOptions> options,
+    TimeProvider time, ILogger<SnapshotFileService> log) : BackgroundService
 {
     private readonly IdentitySnapshotFile? _snapshotFile = options.Value.Folder.Length > 0
         ? new IdentitySnapshotFile(options.Value.Folder)
@@ -68,6 +68,7 @@ internal sealed partial class SnapshotFileService(
 
     private async Task SaveAsync(IdentitySnapshotFile copy, CancellationToken cancellationToken)
     {
+        var hasRevocations = !retirement.IsRetired;
         if (known.Table is not { } table || known.Age is not { } age) return;
         var (state, heardAt) = (GetState(table), time.GetUtcNow() - age);
         try
@@ -76,6 +77,7 @@ internal sealed partial class SnapshotFileService(
             else await copy.WriteAsync(table, heardAt, cancellationToken);
             if (state != _saved) metrics.RecordSnapshotFileAccess("written");
             _saved = state;
+            if (hasRevocations && !retirement.IsRetired) retirement.DeleteFile();
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Identity;
 using Millrace.Management.Regions;
 using Millrace.Management.Responses;
 
@@ -18,11 +19,15 @@ internal sealed class ClusterAuthenticator(IOptions<CallerOptions> options, Regi
     public async ValueTask<Result<ManagementCaller, Problem>> AuthenticateAsync(HttpContext context)
     {
         if (Bearer.GetToken(context.Request) is not { } token) return Reject();
-        if (await regions.AuthenticateAsync(token, time.GetUtcNow(), context.RequestAborted) is { } region)
+        var now = time.GetUtcNow();
+        if (await regions.AuthenticateAsync(token, now, context.RequestAborted) is { } region)
             return new ManagementCaller { Region = region };
-        return _secrets?.Contains(token) == true ? new ManagementCaller() : Reject();
+        if (_secrets?.Contains(token) == true) return new ManagementCaller();
+        if (!await regions.IsRetiredAsync(token, now, context.RequestAborted)) return Reject();
+        context.Response.Headers[IdentityProtocol.CredentialRetiredHeader] = "true";
+        return Reject("The feed credential was retired.");
     }
 
-    private static Problem Reject() =>
-        Problem.Create(ProblemKinds.SecretUnknown) with { Challenge = Bearer.Realm, ClosesConnection = true };
+    private static Problem Reject(string found = "") =>
+        Problem.Create(ProblemKinds.SecretUnknown, found) with { Challenge = Bearer.Realm, ClosesConnection = true };
 }

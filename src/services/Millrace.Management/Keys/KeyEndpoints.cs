@@ -42,7 +42,8 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
         }, call => RotateAsync(call, at));
         map.Delete("/{key}", at.Write, new(at.GetOperationId("revoke", "Key"), "Revoke an API key")
         {
-            Description = "Permanently disables the key on all edges within seconds. This operation is idempotent.",
+            Description = "Permanently disables the key. Edges reject it within seconds, or when they next reach the "
+                + "management service. This operation is idempotent.",
             Responses = [Response.NoContent],
             Problems = [ProblemKinds.ResourceNotFound],
         }, RevokeAsync);

@@ -91,6 +91,17 @@ public sealed class RegionRepository
             .Select(row => row.Name).SingleOrDefaultAsync(cancellationToken));
     }
 
+    /// <summary>Returns whether a rotation or the removal of its region has ended a feed credential.</summary>
+    internal async Task<bool> IsRetiredAsync(string credential, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (!FeedCredential.HasPrefix(credential)) return false;
+        var hash = FeedCredential.ComputeHash(credential);
+        return await _database.ReadAsync(async db =>
+            await db.Regions.AnyAsync(
+                row => row.PreviousCredentialHash == hash && row.PreviousCredentialExpiresAt <= now, cancellationToken)
+            || await db.RetiredCredentials.AnyAsync(row => row.Hash == hash, cancellationToken));
+    }
+
     private static async Task<Result<IssuedRegion, ManagementError>> CreateAsync(
         Change change, string name, RegionSettings settings)
     {
@@ -119,7 +130,10 @@ public sealed class RegionRepository
             return ManagementError.Invalid($"The overlap must be from 0 to {OverlapMax.Days} days.");
         if (await FindAsync(change, name) is not { } row) return ManagementError.NotFound("region");
         if (row.RemovedAt is not null) return ManagementError.Conflict($"The region '{name}' has been removed.");
-        // Without an overlap, erase the hash, so that a replica whose clock is behind also rejects the credential.
+        Retire(change, row.PreviousCredentialHash);
+
+        // Without an overlap, no clock is involved, so a replica whose clock is behind also rejects the credential.
+        if (overlap == TimeSpan.Zero) Retire(change, row.CredentialHash);
         row.PreviousCredentialHash = overlap == TimeSpan.Zero ? null : row.CredentialHash;
         row.PreviousCredentialExpiresAt = change.Now + overlap;
         Audit(change, "region.rotate", row, null, $"previous credential valid until {change.Now + overlap:O}");
@@ -136,6 +150,8 @@ public sealed class RegionRepository
                 $"The region '{name}' is the only one allowed for these tenants (up to {TenantsNamedMax} are shown): "
                 + $"{string.Join(", ", tenants)}. Change their allowed regions or delete them first.");
         }
+        Retire(change, row.CredentialHash);
+        Retire(change, row.PreviousCredentialHash);
         (row.CredentialHash, row.PreviousCredentialHash, row.PreviousCredentialExpiresAt) = (null, null, null);
         row.RemovedAt = change.Now;
         Audit(change, "region.remove", row, FormatForAudit(row), null);
@@ -163,6 +179,11 @@ public sealed class RegionRepository
         var credential = FeedCredential.Create();
         row.CredentialHash = FeedCredential.ComputeHash(credential);
         return new IssuedRegion(ToRecord(row), credential);
+    }
+
+    private static void Retire(Change change, byte[]? hash)
+    {
+        if (hash is not null) change.Db.RetiredCredentials.Add(new() { Hash = hash });
     }
 
     private static void Audit(Change change, string action, RegionRow row, string? before, string? after)

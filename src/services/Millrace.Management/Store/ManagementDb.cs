@@ -33,6 +33,8 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
 
     public DbSet<RegionRow> Regions => Set<RegionRow>();
 
+    public DbSet<RetiredCredentialRow> RetiredCredentials => Set<RetiredCredentialRow>();
+
     public DbSet<EdgeReportRow> EdgeReports => Set<EdgeReportRow>();
 
     public DbSet<EdgeHourRow> EdgeHours => Set<EdgeHourRow>();
@@ -55,6 +57,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
             row.ToTable("regions").HasKey(each => each.Name);
             row.Property(each => each.Name).HasMaxLength(NameMax);
         });
+        modelBuilder.Entity<RetiredCredentialRow>(row => row.ToTable("retired_credentials").HasKey(each => each.Hash));
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);
         MapPurges(modelBuilder);

@@ -13,8 +13,8 @@ namespace Millrace.Edge.Http.Callers;
 /// never leaves this class.
 /// </summary>
 internal sealed class ApiKeyCallerSource(
-    IdentityCache known, KeyLookup inquiry, InvalidKeyLimiter wrong, KeyMetrics metrics, TimeProvider time)
-        : ICallerSource
+    IdentityCache known, CredentialRetirement retirement, KeyLookup inquiry, InvalidKeyLimiter wrong,
+    KeyMetrics metrics, TimeProvider time) : ICallerSource
 {
     private const string Scheme = "Bearer ";
     private const string Realm = "Bearer realm=\"millrace\"";
@@ -35,6 +35,7 @@ internal sealed class ApiKeyCallerSource(
     /// <summary>Returns the owner of a key, or an authentication error.</summary>
     public ValueTask<Result<Caller, Problem>> ReadAsync(HttpContext context, KeyHash hash)
     {
+        if (retirement.IsRetired) return new(Reject("unavailable", Unavailable(CredentialRetirement.Reason)));
         if (known.UsableTable is not { } table) return new(Reject("unavailable", Unavailable()));
         var finding = table.Find(hash, time.GetUtcNow());
         return finding.Standing == KeyStatus.Absent ? LookUpAsync(context, hash) : new(Evaluate(context, finding));
@@ -109,7 +110,7 @@ internal sealed class ApiKeyCallerSource(
     private static Problem Missing() =>
         Problem.Create(ProblemKinds.KeyMissing) with { Challenge = Realm, ClosesConnection = true };
 
-    private static Problem Unavailable() => Problem.Create(ProblemKinds.IdentityUnavailable) with
+    private static Problem Unavailable(string why = "") => Problem.Create(ProblemKinds.IdentityUnavailable, why) with
     {
         RetryAfter = TimeSpan.FromSeconds(1),
         ClosesConnection = true,

@@ -10,7 +10,7 @@ namespace Millrace.Edge.Http.Health;
 /// <summary>Checks whether the edge is ready to receive traffic.</summary>
 internal sealed class EdgeReadiness(
     ConversionProgress progress, ReadinessProbe trial, Draining draining, IEnumerable<IReadinessCheck> parts,
-    IOptions<HealthOptions> options, IdentityCache? known = null)
+    IOptions<HealthOptions> options, IdentityCache? known = null, CredentialRetirement? retirement = null)
 {
     // Returned after the process has received the shutdown signal.
     private static readonly Problem Stopping = Problem.Create(ProblemKinds.Stopping) with
@@ -29,8 +29,7 @@ internal sealed class EdgeReadiness(
     private async Task<Problem?> FindProblemAsync(bool isLocal, CancellationToken cancellationToken)
     {
         if (draining.IsDraining) return Stopping;
-        // When API keys are disabled, there is no identity data to check.
-        if (known?.Freshness < IdentityFreshness.Late) return Problem.Create(ProblemKinds.IdentityUnavailable);
+        if (FindIdentityProblem(isLocal) is { } identity) return identity;
         var reasons = parts.Where(part => !(isLocal && part.IsShared)).Select(part => part.NotReadyReason);
         if (reasons.FirstOrDefault(reason => reason is not null) is { } missing)
             return Problem.Create(ProblemKinds.PartNotReady, missing);
@@ -44,5 +43,16 @@ internal sealed class EdgeReadiness(
         if (progress.SucceededWithin(ReadinessProbe.Lifetime)) return null;
         var failure = await trial.RunAsync(cancellationToken);
         return failure is null ? null : Problem.Create(ProblemKinds.TrialFailed, failure);
+    }
+
+    private Problem? FindIdentityProblem(bool isLocal)
+    {
+        // When API keys are disabled, there is no identity data to check.
+        if (known?.Freshness < IdentityFreshness.Late) return Problem.Create(ProblemKinds.IdentityUnavailable);
+
+        // A retirement can affect all edges of a region at once, and they still serve image URLs.
+        if (!isLocal && retirement is { IsRetired: true })
+            return Problem.Create(ProblemKinds.IdentityUnavailable, CredentialRetirement.Reason);
+        return null;
     }
 }
