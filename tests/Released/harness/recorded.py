@@ -19,15 +19,17 @@ def check_request(server: Server, fixture: Any, recorded: Any) -> None:
     body = base64.b64decode(fixture["files"][recorded["file"]]) if "file" in recorded else recorded.get("body")
     method = recorded.get("method", "GET" if body is None else "POST")
     key = fixture["keys"].get(recorded.get("key"), "")
+    expected = recorded["response"]
 
     def send() -> object:
         response = server.call(method, recorded["path"], body, recorded.get("headers"), key)
+        # Decoding a large original in Python takes tens of seconds.
+        image = describe_png(response) if "image" in expected else None
         return {
             "status": response.status, "headers": response.headers, "json": response.json,
-            "image": describe_png(response), "sha256": sha256(response.body),
+            "image": image, "sha256": sha256(response.body),
         }
 
-    expected = recorded["response"]
     found = retry(send, lambda actual: not find_mismatch(expected, actual)) if recorded.get("repeat") else send()
     check_match(f"{os.path.basename(server.data)}: {recorded['about']}", found, expected)
 
