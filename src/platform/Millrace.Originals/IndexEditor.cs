@@ -39,6 +39,8 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         var result = await EvaluateAsync(change, cancellationToken);
         var current = result.Before;
         if (result.Status != WriteStatus.Written) return result;
+        if (change.Conditions.IsInSource is { } isInSource && !await isInSource(cancellationToken))
+            return result with { Status = WriteStatus.NotFound, After = current };
         if (change.MovedFrom is { } source)
         {
             var latest = await _live.FindAsync(source.Path, cancellationToken);

@@ -11,11 +11,23 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
 {
     private readonly OriginalLibrary _own = new(store, time);
     private readonly OriginalLibrary? _shared = shared is null ? null : new(shared.Store, time);
+    private PreviousLibrary? _previous;
 
     /// <summary>The region's own library, followed by the shared library if there is one.</summary>
     public IReadOnlyList<OriginalLibrary> All => _shared is null ? [_own] : [_own, _shared];
 
-    /// <summary>Returns the shared library if there is one and the tenant's data may be stored there.</summary>
+    /// <summary>Returns a tenant's originals, whether or not they have been moved to the shared library.</summary>
+    public TenantOriginals Open(in Caller caller)
+    {
+        if (Select(caller) == _own) return new(caller.Tenant, _own, previous: null);
+        var previous = LazyInitializer.EnsureInitialized(ref _previous, () => new(_own, _shared!));
+        return new(caller.Tenant, _shared!, previous);
+    }
+
+    /// <summary>
+    /// Returns the shared library if there is one and the tenant's data may be stored there. It can lack originals that
+    /// <see cref="Open"/> has.
+    /// </summary>
     public OriginalLibrary Select(in Caller caller) =>
         _shared is null || (caller.Extras?.Regions is { Count: > 0 } allowed && !allowed.Contains(shared!.Region))
             ? _own

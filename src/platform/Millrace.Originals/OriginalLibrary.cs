@@ -17,6 +17,7 @@ public sealed class OriginalLibrary
 
     private readonly TimeProvider _time;
     private readonly IndexTree _tree;
+    private readonly TrashIndex _trash;
     private readonly LatestCommits _latest;
     private readonly ChangeBatcher _batcher;
     private readonly GarbageLimiter _garbage;
@@ -26,10 +27,10 @@ public sealed class OriginalLibrary
     {
         var log = new CommitLog(store);
         (Store, _time, _tree, _latest) = (store, time, new(store), new(log, time));
-        var trash = new TrashIndex(store, log, _tree);
-        _writer = new(store, log, _latest, _tree, trash, time);
+        _trash = new(store, log, _tree);
+        _writer = new(store, log, _latest, _tree, _trash, time);
         _batcher = new(_writer, time);
-        Trash = new(store, log, _latest, trash, _batcher, time);
+        Trash = new(store, log, _latest, _trash, _batcher, time);
         Sweep = new(store, log, _tree, _writer, Trash, time);
         _garbage = new(store, log, Sweep, time);
         ErasureMarks = new(store);
@@ -61,15 +62,14 @@ public sealed class OriginalLibrary
         await ResolveAsync(tenant, await _latest.ReadAsync(tenant, cancellationToken), path, cancellationToken);
 
     /// <summary>
-    /// Resolves a path, usually from memory. A replacement or deletion by another process is noticed after
-    /// <paramref name="ageMax"/>, or when the store is available again. A new path is found immediately.
+    /// Resolves a path, usually from memory. A write by another process is noticed after
+    /// <paramref name="ageMax"/>, or when the store is available again.
     /// </summary>
     public async ValueTask<StoredOriginal?> FindRecentAsync(
         string tenant, string path, TimeSpan ageMax, CancellationToken cancellationToken)
     {
         var commit = await _latest.ReadRecentAsync(tenant, ageMax, cancellationToken);
-        return await ResolveAsync(tenant, commit, path, cancellationToken)
-            ?? await ResolveAsync(tenant, path, cancellationToken);
+        return await ResolveAsync(tenant, commit, path, cancellationToken);
     }
 
     /// <summary>Opens the file of an original that was found recently. The caller must dispose the result.</summary>
@@ -210,6 +210,13 @@ public sealed class OriginalLibrary
 
     /// <summary>Deletes a tenant's garbage now. No server may be reading its originals.</summary>
     public Task ReleaseGarbageAsync(string tenant) => _garbage.ReleaseAllAsync(tenant, grace: null);
+
+    /// <summary>Returns whether a tenant's recent commit has an original or an entry of the trash.</summary>
+    internal async ValueTask<bool> HasFilesAsync(string tenant, TimeSpan ageMax, CancellationToken cancellationToken)
+    {
+        var commit = await _latest.ReadRecentAsync(tenant, ageMax, cancellationToken);
+        return commit.Count > 0 || (await _trash.ReadAsync(tenant, commit, cancellationToken)).Count > 0;
+    }
 
     private async ValueTask<StoredOriginal?> ResolveAsync(
         string tenant, IndexCommit commit, string path, CancellationToken cancellationToken)

@@ -3,14 +3,12 @@ using Millrace.Core.Objects;
 namespace Millrace.Originals;
 
 /// <summary>
-/// Moves originals and their trash from a store that no server reads to the store that is in use. A file is deleted
-/// only after a copy has been read back, so a transfer can be interrupted and repeated. Methods throw
-/// <see cref="ObjectStoreException"/> if a store is unavailable or full. Thread-safe.
+/// Moves originals and their trash from a previous store to the store that is in use. A file is deleted only after a
+/// copy has been read back, so a transfer can be interrupted and repeated. Several processes can move the same file.
+/// Methods throw <see cref="ObjectStoreException"/> if a store is unavailable or full. Thread-safe.
 /// </summary>
 public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary target)
 {
-    private static readonly WriteConditions IfAbsent = new() { IfNoneMatch = [WriteConditions.Any] };
-
     private readonly TransferHistory _history = new(target);
     private int _outdated;
 
@@ -20,13 +18,9 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
     /// <summary>Moves one original. Returns the reason why it remains in the source, or null.</summary>
     public async Task<string?> MoveAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken)
     {
-        if (await IsOutdatedAsync(tenant, original, cancellationToken)) return await DropAsync(DeleteAsync);
-        return await MoveAsync(
-            tenant, original, content => CopyAsync(tenant, original, content, cancellationToken), DeleteAsync,
-            cancellationToken);
-
-        Task DeleteAsync() =>
-            source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken);
+        if (await _history.HasTrashedCopyAsync(tenant, original, cancellationToken))
+            await _history.RecordAsync(tenant, original, cancellationToken);
+        return await MoveUnlessRecordedAsync(tenant, original, cancellationToken);
     }
 
     /// <summary>Moves one entry of the trash. Returns the reason why it remains in the source, or null.</summary>
@@ -34,11 +28,15 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
     {
         var wasMoved = await _history.IsRecordedAsync(tenant, entry.Original, cancellationToken);
         if (wasMoved && await FindCopyAsync() is null) return await DropAsync(DeleteAsync);
-        return await MoveAsync(tenant, entry.Original, ImportAsync, DeleteAsync, cancellationToken);
+        var reason = await MoveAsync(tenant, entry.Original, ImportAsync, DeleteAsync, cancellationToken);
+        return reason is not null && await IsInSourceAsync(cancellationToken) ? reason : null;
+
+        async Task<bool> IsInSourceAsync(CancellationToken canceled) =>
+            (await source.Trash.ListAsync(tenant, new() { Id = entry.Id }, canceled)).Entries.Count > 0;
 
         async Task<StoredOriginal?> ImportAsync(byte[] content)
         {
-            await target.Trash.ImportAsync(tenant, entry, content);
+            await target.Trash.ImportAsync(tenant, entry, content, IsInSourceAsync);
             return await FindCopyAsync();
         }
 
@@ -65,12 +63,28 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
         await target.Trash.ImportPeakAsync(tenant, peak, cancellationToken);
     }
 
+    /// <summary>Moves one original, without searching the target's whole trash for an earlier copy.</summary>
+    internal async Task<string?> MoveUnlessRecordedAsync(
+        string tenant, StoredOriginal original, CancellationToken cancellationToken)
+    {
+        if (await IsOutdatedAsync(tenant, original, cancellationToken)) return await DropAsync(DeleteAsync);
+        var reason = await MoveAsync(
+            tenant, original, content => CopyAsync(tenant, original, content, cancellationToken), DeleteAsync,
+            cancellationToken);
+        return reason is not null && await IsInSourceAsync(tenant, original, cancellationToken) ? reason : null;
+
+        Task DeleteAsync() =>
+            source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken);
+    }
+
+    private async Task<bool> IsInSourceAsync(
+        string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
+        (await source.FindAsync(tenant, original.Path, cancellationToken))?.Version == original.Version;
+
     private async Task<bool> IsOutdatedAsync(
         string tenant, StoredOriginal original, CancellationToken cancellationToken)
     {
-        var wasMoved = await _history.IsRecordedAsync(tenant, original, cancellationToken)
-            || await _history.HasTrashedCopyAsync(tenant, original, cancellationToken);
-        if (!wasMoved) return false;
+        if (!await _history.IsRecordedAsync(tenant, original, cancellationToken)) return false;
         var current = await target.FindAsync(tenant, original.Path, cancellationToken);
         return current?.Sha256 != original.Sha256;
     }
@@ -86,8 +100,14 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
         string tenant, StoredOriginal original, byte[] content, CancellationToken cancellationToken)
     {
         var upload = OriginalUpload.From(original, original.Path, content);
-        var copy = (await target.PutAsync(tenant, upload, IfAbsent, cancellationToken)).After;
+        var ifAbsent = new WriteConditions
+        {
+            IfNoneMatch = [WriteConditions.Any],
+            IsInSource = canceled => IsInSourceAsync(tenant, original, canceled),
+        };
+        var copy = (await target.PutAsync(tenant, upload, ifAbsent, cancellationToken)).After;
         if (original.FocalPoint is null || copy?.FocalPoint is not null) return copy;
+        if (!await IsInSourceAsync(tenant, original, cancellationToken)) return copy;
 
         // The tenant has uploaded to this path since the bucket came into use. The same file gets its focal point back.
         var ifSame = new WriteConditions { IfMatch = [original.ETag] };
@@ -104,7 +124,7 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             var copy = await store(await source.ReadAsync(tenant, original, cancellationToken));
             if (copy is null) return "The copy has already left the bucket's trash. Run the command again.";
             if (copy.Sha256 != original.Sha256)
-                return "The bucket has another file at this path. Rename or delete it, and run the command again.";
+                return "The bucket has another file at this path. Rename it to keep both, and run the command again.";
 
             // A copy has its own version, unless another tool has copied the whole index.
             if (copy.Version == original.Version

@@ -92,13 +92,18 @@ public sealed class OriginalTrash
     }
 
     /// <summary>Stores an entry of another store with its file, unless its ID exists.</summary>
-    public async Task ImportAsync(string tenant, TrashedOriginal entry, ReadOnlyMemory<byte> content)
+    /// <param name="isInSource">See <see cref="WriteConditions.IsInSource"/>.</param>
+    internal async Task ImportAsync(
+        string tenant, TrashedOriginal entry, ReadOnlyMemory<byte> content,
+        Func<CancellationToken, Task<bool>> isInSource)
     {
         await _store.RequireLastingOriginalsAsync(CancellationToken.None);
         var id = Guid.CreateVersion7(_time.GetUtcNow());
         var copy = entry with { Original = entry.Original with { Version = id } };
         await EditAsync(
-            tenant, async (_, trash, canceled) => await trash.TryAddAsync(copy, canceled) ? 1 : 0, (id, content));
+            tenant,
+            async (_, trash, canceled) => await isInSource(canceled) && await trash.TryAddAsync(copy, canceled) ? 1 : 0,
+            (id, content));
     }
 
     /// <inheritdoc cref="TrashAllowance.ReadPeakAsync"/>

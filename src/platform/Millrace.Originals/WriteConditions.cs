@@ -43,6 +43,12 @@ public sealed record WriteConditions
     /// <summary>The stamp from <see cref="ErasureMarks"/> that the path must still have, or null.</summary>
     public string? ErasureStamp { get; init; }
 
+    /// <summary>
+    /// For a copy from another store, returns whether that store still has the file. The check is part of the commit,
+    /// because another process may have moved the file meanwhile, and the tenant may have deleted that copy.
+    /// </summary>
+    internal Func<CancellationToken, Task<bool>>? IsInSource { get; init; }
+
     /// <summary>Evaluates <see cref="IfMatch"/> or, if there is none, <see cref="IfUnmodifiedSince"/>.</summary>
     public bool IsUnchanged(StoredOriginal? current) => IfMatch is not null
         ? Matches(IfMatch, current)

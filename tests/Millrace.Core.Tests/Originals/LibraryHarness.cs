@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
+using Millrace.Core.Identity;
 using Millrace.Originals;
 using Millrace.Testing;
 
@@ -11,6 +12,7 @@ internal sealed class LibraryHarness
     public const string Tenant = "anna";
     public const int MiB = 1 << 20;
 
+    public static readonly Caller Owner = new(Tenant, null, default, null, null);
     public static readonly TimeSpan Keep = TimeSpan.FromHours(1);
     public static readonly GarbageLimit Limit = new(null, TimeSpan.FromSeconds(3));
     public static readonly WriteConditions Trashing = new() { UsesTrash = true, Garbage = Limit };
@@ -24,6 +26,9 @@ internal sealed class LibraryHarness
     public MemoryObjectStore Store { get; }
 
     public OriginalLibrary Open() => new(Store, _clock);
+
+    public OriginalLibraries OpenAll(LibraryHarness? shared = null) =>
+        new(Store, _clock, shared is null ? null : new(shared.Store, "eu"));
 
     /// <summary>Runs an action while the clock of both the servers and the store is wrong.</summary>
     public async Task WithWrongClockAsync(int days, Func<Task> action)

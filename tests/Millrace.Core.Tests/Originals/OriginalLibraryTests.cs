@@ -79,11 +79,12 @@ public sealed class OriginalLibraryTests
     [Fact]
     public async Task FindRecent_NoticesNewPathsImmediatelyAndChangesAfterTheInterval()
     {
-        var (writer, reader, interval) = (_harness.Open(), _harness.Open(), TimeSpan.FromSeconds(1));
+        var (first, reader, interval) = (_harness.OpenAll(), _harness.OpenAll(), TimeSpan.FromSeconds(1));
+        var writer = first.All[0];
         await PutAsync(writer, "a", "1");
         Assert.Equal(1, await FindAsync(reader, "a"));
         await PutAsync(writer, "a", "22");
-        Assert.Equal((2, 1), (await FindAsync(writer, "a"), await FindAsync(reader, "a")));
+        Assert.Equal((2, 1), (await FindAsync(first, "a"), await FindAsync(reader, "a")));
 
         _harness.Time.Advance(interval);
         Assert.Equal(2, await FindAsync(reader, "a"));
@@ -93,8 +94,8 @@ public sealed class OriginalLibraryTests
         _harness.Time.Advance(interval);
         Assert.Equal(3, await FindAsync(reader, "b"));
 
-        async Task<long> FindAsync(OriginalLibrary library, string path) =>
-            (await library.FindRecentAsync(Tenant, path, interval, Cancel))!.Bytes;
+        async Task<long> FindAsync(OriginalLibraries server, string path) =>
+            (await server.Open(Owner).FindRecentAsync(path, interval, Cancel))!.Stored.Bytes;
     }
 
     [Fact]

@@ -82,18 +82,42 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"));
     }
 
-    [Theory]
-    [InlineData(Store)]
-    [InlineData(Originals)]
-    public async Task Serve_WithANewBucket_StartsOnlyAfterTheMigration(string section)
+    [Fact]
+    public async Task Serve_WithANewBucketOfOriginals_ServesAndExportsThemBeforeAndAfterTheMigration()
+    {
+        await _all.UploadAsync("data", "a", "deleted");
+        UseBucket(Originals);
+
+        await _all.ServeAsync("data", async client =>
+        {
+            await PutAsync(client, "new");
+            await _all.RunAsync(0, "backup", "data");
+            (await client.DeleteAsync("/v1/originals/deleted", Cancel)).EnsureSuccessStatusCode().Dispose();
+            await AssertCompleteAsync(client);
+            Assert.Contains("moved to a bucket", await _all.RunAsync(2, "backup", "data"));
+            await _all.RunInAsync(0, "data", "originals", "migrate");
+            await AssertCompleteAsync(client);
+        });
+
+        async Task AssertCompleteAsync(HttpClient client)
+        {
+            await AssertOriginalsAsync(client, "a", "new");
+            await RunAsync(0, ["originals", "export", _all["mirror"], "--delete", "--server", $"{client.BaseAddress}"]);
+            Assert.All(["a", "new"], path => Assert.Single(_all.Find("mirror", path)));
+            Assert.Empty(_all.Find("mirror", "deleted"));
+        }
+    }
+
+    [Fact]
+    public async Task Serve_WithANewObjectStore_StartsOnlyAfterTheMigration()
     {
         await _all.UploadAsync("data", "a");
-        UseBucket(section);
+        UseBucket(Store);
         var reachable = _all.Environment;
 
         Assert.Contains("originals migrate", await _all.AssertNoStartAsync("data"));
         await _all.RunInAsync(1, "data", "doctor");
-        _all.Environment = [.. reachable, ($"{section}__Endpoint", $"http://127.0.0.1:{FreePort.Take()}")];
+        _all.Environment = [.. reachable, ($"{Store}__Endpoint", $"http://127.0.0.1:{FreePort.Take()}")];
         Assert.Contains("originals migrate", await _all.AssertNoStartAsync("data"));
 
         _all.Environment = reachable;
@@ -105,7 +129,7 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     public async Task Serve_ThatWasToldToLeaveOriginalsBehind_StartsAgain()
     {
         await _all.UploadAsync("data", "a");
-        UseBucket(Originals);
+        UseBucket(Store);
         await _all.AssertNoStartAsync("data");
 
         await _all.ServeAsync("data", client => PutAsync(client, "b"), "--accept-store");

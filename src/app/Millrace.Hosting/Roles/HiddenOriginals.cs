@@ -10,7 +10,7 @@ using Millrace.Storage.S3;
 
 namespace Millrace.Hosting.Roles;
 
-/// <summary>Finds the originals that a server stored before a bucket was configured, and no longer serves.</summary>
+/// <summary>Finds the originals that a server stored before a bucket was configured.</summary>
 internal sealed class HiddenOriginals : IDisposable
 {
     private const int IdBytes = 16;
@@ -41,6 +41,9 @@ internal sealed class HiddenOriginals : IDisposable
     /// <summary>The library that is in use.</summary>
     public OriginalLibrary Target => _libraries.All[^1];
 
+    /// <summary>Returns whether servers read a library. They do not read files that Storage:S3 has replaced.</summary>
+    public bool IsServed(OriginalLibrary library) => _libraries.All.Contains(library);
+
     /// <summary>Returns whether a bucket has replaced another store. Two names of one bucket are one store.</summary>
     /// <exception cref="ObjectStoreException">A store failed.</exception>
     public async Task<bool> HasSourcesAsync(CancellationToken cancellationToken) =>
@@ -60,26 +63,32 @@ internal sealed class HiddenOriginals : IDisposable
         }
     }
 
-    /// <summary>Lists the numbers of hidden originals, tenant by tenant.</summary>
+    /// <summary>Lists the numbers of originals that are not served, tenant by tenant.</summary>
     /// <exception cref="ObjectStoreException">A store cannot be read.</exception>
-    public async IAsyncEnumerable<long> CountAsync([EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await foreach (var (library, tenant) in ListAsync(cancellationToken).Take(TenantsExaminedMax))
-            yield return (await new StoredBytesReader(library.Store).ReadAsync(tenant, cancellationToken)).Count;
-    }
+    public IAsyncEnumerable<long> CountAsync(CancellationToken cancellationToken) =>
+        Count(ListAsync(cancellationToken).TakeWhile(owner => !IsServed(owner.Library)));
 
-    /// <summary>Returns a warning that says what to do, or null if no original is hidden.</summary>
+    /// <summary>Returns a warning that says what to do, or null if no original needs to be moved.</summary>
     /// <exception cref="ObjectStoreException">A store cannot be read.</exception>
     public async Task<string?> DescribeAsync(CancellationToken cancellationToken)
     {
-        var count = await CountAsync(cancellationToken).SumAsync(cancellationToken);
-        return count == 0
-            ? null
-            : $"At least {count} originals are not served, because they were stored before the bucket was configured. "
-                + "Move them with 'millrace originals migrate'. See docs/operate/originals-bucket.md.";
+        const string advice = "Move them with 'millrace originals migrate'. See docs/operate/originals-bucket.md.";
+        if (await CountAsync(cancellationToken).SumAsync(cancellationToken) is > 0 and var hidden)
+        {
+            return $"At least {hidden} originals are not served, because they were stored before the bucket was "
+                + $"configured. {advice}";
+        }
+        return await Count(ListAsync(cancellationToken)).SumAsync(cancellationToken) is > 0 and var unmoved
+            ? $"At least {unmoved} originals are not in the bucket of originals yet, so its backup and other regions "
+                + $"lack them. {advice}"
+            : null;
     }
 
     public void Dispose() => _files?.Dispose();
+
+    private static IAsyncEnumerable<long> Count(IAsyncEnumerable<(OriginalLibrary Library, string Tenant)> owners) =>
+        owners.Take(TenantsExaminedMax).Select(async (owner, canceled) =>
+            (await new StoredBytesReader(owner.Library.Store).ReadAsync(owner.Tenant, canceled)).Count);
 
     // The local store comes first, because it can be read while the bucket is down.
     private async IAsyncEnumerable<OriginalLibrary> ListSourcesAsync(
@@ -91,7 +100,7 @@ internal sealed class HiddenOriginals : IDisposable
     }
 }
 
-/// <summary>Logs a warning at startup if a bucket hides originals.</summary>
+/// <summary>Logs a warning at startup if originals need to be moved to a bucket.</summary>
 internal sealed partial class HiddenOriginalsCheck(
     IServiceProvider services, ILogger<HiddenOriginalsCheck> log, ITenantDirectory? tenants = null) : BackgroundService
 {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Millrace.Backups;
 using Millrace.Connections;
 using Millrace.Convert;
 using Millrace.Hosting;
@@ -56,7 +55,7 @@ internal static class MigrateCommand
         if (parsed.GetValue(DryRun)) return ExitCode.Done;
         await PrepareTrashesAsync(owners, counts, hidden.Target, cancel);
         if (counts.Sum() > 0) RecordBuckets(parsed.GetValue(Data), app.Configuration);
-        return await MigrateAsync(owners, (int)counts.Sum(), hidden.Target, parsed.GetValue(Concurrency), cancel);
+        return await MigrateAsync(owners, (int)counts.Sum(), hidden, parsed.GetValue(Concurrency), cancel);
     }
 
     // Once an original has been moved, a server that starts without the bucket would lack it.
@@ -75,15 +74,18 @@ internal static class MigrateCommand
     }
 
     private static async Task<int> MigrateAsync(
-        List<(OriginalLibrary Library, string Tenant)> owners, int total, OriginalLibrary target, int concurrency,
+        List<(OriginalLibrary Library, string Tenant)> owners, int total, HiddenOriginals hidden, int concurrency,
         CancellationToken cancel)
     {
         var sources = owners.Select(owner => owner.Library.Store).Distinct().ToList();
-        foreach (var source in sources) await MigrationMark.BeginAsync(source, cancel);
-        var result = await MoveAsync(owners, target, total, concurrency, cancel);
-        foreach (var (library, tenant) in owners.TakeWhile(_ => !cancel.IsCancellationRequested))
+        foreach (var source in sources) await TransferMark.BeginAsync(source, cancel);
+        var result = await MoveAsync(owners, hidden.Target, total, concurrency, cancel);
+
+        // A server can still be reading a moved file, so its own sweep deletes that.
+        var unserved = owners.Where(owner => !hidden.IsServed(owner.Library));
+        foreach (var (library, tenant) in unserved.TakeWhile(_ => !cancel.IsCancellationRequested))
             await library.ReleaseGarbageAsync(tenant);
-        foreach (var source in sources) await MigrationMark.EndAsync(source);
+        foreach (var source in sources) await TransferMark.EndAsync(source);
         return result;
     }
 

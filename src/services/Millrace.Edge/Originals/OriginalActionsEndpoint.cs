@@ -24,7 +24,7 @@ internal sealed class OriginalActionsEndpoint(
     {
         var conditions = OriginalRequest.ReadConditions(call.Http.Headers);
         if (!conditions.IsSuccess) return conditions.Error;
-        var fallback = new PathFallback(libraries.Select(call.Caller), call.Tenant, call.RequestAborted);
+        var fallback = new PathFallback(libraries.Open(call.Caller), call.RequestAborted);
         var path = await fallback.ResolveAsync(request.Path);
         FocalPoint? point = request.FocalPoint is var (x, y) ? FocalPoint.FromFractions(x, y) : null;
         var write = await writer.SetFocalPointAsync(call.Caller, path, point, conditions.Value);
@@ -62,16 +62,17 @@ internal sealed class OriginalActionsEndpoint(
     private async Task<ApiResponse> MoveFileAsync(ApiRequest call, MoveOriginalRequest move, WriteConditions conditions)
     {
         var (caller, aborted) = (call.Caller, call.RequestAborted);
-        var (library, request) = (libraries.Select(caller), OriginalRequest.HashIdempotencyKey(call.Http));
-        var source = await library.FindAsync(caller.Tenant, OriginalPath.FromSource(move.Source)!, aborted);
+        var (originals, request) = (libraries.Open(caller), OriginalRequest.HashIdempotencyKey(call.Http));
+        var path = (await originals.FindAsync(OriginalPath.FromSource(move.Source)!, aborted))?.Stored.Path;
         var from = request is null ? null : OriginalRequest.Hash(move.Source);
-        if (request is not null && await library.FindAsync(caller.Tenant, move.Path, aborted) is { } moved
+        if (request is not null && await originals.FindAsync(move.Path, aborted) is { Stored: var moved }
             && moved.Request == request)
         {
-            return RepeatMove(moved, from, hasSource: source is not null);
+            return RepeatMove(moved, from, hasSource: path is not null);
         }
-        source ??= await new PathFallback(library, caller.Tenant, aborted).FindSourceAsync(move);
-        if (source is null) return Problem.Create(OriginalProblems.NotFound);
+        path ??= await new PathFallback(originals, aborted).FindSourceAsync(move);
+        if (await PrepareSourceAsync(call, originals, path) is not var (library, source))
+            return Problem.Create(OriginalProblems.NotFound);
         var admission = gate.Enter(caller, Lane.Bulk, source.Bytes, AdmissionGate.UnlimitedWait);
         if (!admission.IsSuccess) return admission.Error;
         using var admitted = admission.Value;
@@ -79,6 +80,16 @@ internal sealed class OriginalActionsEndpoint(
         var upload = OriginalUpload.From(source, move.Path, await library.ReadAsync(caller.Tenant, source, aborted));
         upload = upload with { MovedFrom = source, Request = request, MoveSource = from };
         return OriginalResponse.From(await writer.PutAsync(call, upload, conditions, claim: null));
+    }
+
+    // One commit must delete the source and store the target, so the source is first moved out of a previous store.
+    private static async Task<LocatedOriginal?> PrepareSourceAsync(
+        ApiRequest call, TenantOriginals originals, string? path)
+    {
+        if (path is null) return null;
+        var (library, _) = await originals.PrepareWriteAsync(path, WriteConditions.None);
+        var source = await library.FindAsync(call.Tenant, path, call.RequestAborted);
+        return source is null ? null : new(library, source);
     }
 
     private static ApiResponse RepeatMove(StoredOriginal moved, string? from, bool hasSource)

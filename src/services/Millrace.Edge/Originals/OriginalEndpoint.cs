@@ -55,16 +55,14 @@ internal sealed partial class OriginalEndpoint(
         return await writer.DeleteAsync(call.Caller, path, conditions) ?? ApiResponse.NoContent;
     }
 
-    private PathFallback CreateFallback(ApiRequest call) =>
-        new(libraries.Select(call.Caller), call.Tenant, call.RequestAborted);
+    private PathFallback CreateFallback(ApiRequest call) => new(libraries.Open(call.Caller), call.RequestAborted);
 
     public async Task<ApiResponse> GetAsync(ApiRequest call)
     {
         var target = OriginalRequest.Read(call.Context);
         if (!target.IsSuccess) return target.Error;
         var (path, conditions) = target.Value;
-        var library = libraries.Select(call.Caller);
-        if (await library.ResolveAsync(call.Tenant, path, call.RequestAborted) is not { } original)
+        if (await libraries.Open(call.Caller).ResolveAsync(path, call.RequestAborted) is not var (library, original))
             return Problem.Create(OriginalProblems.NotFound);
         if (!conditions.IsUnchanged(original)) return OriginalResponse.PreconditionFailed(original);
         if (conditions.IfNoneMatch is not { } known || !WriteConditions.Matches(known, original))

@@ -30,10 +30,10 @@ internal sealed class OriginalListEndpoint(OriginalLibraries libraries)
             Since = period.Value.Since,
             Until = period.Value.Until,
         };
-        var library = libraries.Select(caller);
-        var fallback = new PathFallback(library, caller.Tenant, call.RequestAborted);
+        var originals = libraries.Open(caller);
+        var fallback = new PathFallback(originals, call.RequestAborted);
         selection = selection with { Prefix = await fallback.ResolvePrefixAsync(selection.Prefix, after) };
-        var page = await library.ListAsync(caller.Tenant, selection, call.RequestAborted);
+        var page = await originals.ListAsync(selection, call.RequestAborted);
         return ApiResponse.Json(new OriginalPageDto(
             [.. page.Originals.Select(OriginalResponse.ToDto)], page.Next is { } next ? ToCursor(next) : null,
             page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax)

@@ -91,8 +91,8 @@ internal sealed class OriginalUploader(
 
     private async Task<bool> IsStoredAsync(ApiRequest call, string path, Upload upload)
     {
-        var current = await libraries.Select(call.Caller).FindAsync(call.Tenant, path, call.RequestAborted);
-        return current?.Sha256 == Convert.ToHexStringLower(upload.SourceHash);
+        var current = await libraries.Open(call.Caller).FindAsync(path, call.RequestAborted);
+        return current?.Stored.Sha256 == Convert.ToHexStringLower(upload.SourceHash);
     }
 
     private static OriginalUpload Describe(string path, Upload upload, ImageHeader header)

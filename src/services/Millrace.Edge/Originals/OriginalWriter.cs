@@ -23,6 +23,9 @@ internal sealed partial class OriginalWriter(
     /// <summary>The maximum number of originals that one request deletes.</summary>
     public const int DeletionsMax = 1_000;
 
+    // An original that is still in a previous store is copied before it goes to the trash, which takes longer.
+    private const int MovesMax = 100;
+
     // Concurrent deletions share a commit.
     private static readonly ParallelOptions Deletions = new() { MaxDegreeOfParallelism = 64 };
 
@@ -31,11 +34,9 @@ internal sealed partial class OriginalWriter(
         ApiRequest call, OriginalUpload upload, WriteConditions conditions, UploadClaim? claim)
     {
         var caller = call.Caller;
-        var library = libraries.Select(caller);
-        var limited = AddLimits(conditions, caller);
-        var result = await StoreAsync(caller, limited, () => claim is null
-            ? library.PutAsync(caller.Tenant, upload, limited, CancellationToken.None)
-            : claim.PutAsync(library, caller.Tenant, upload, limited));
+        var result = await StoreAsync(caller, upload.Path, AddLimits(conditions, caller), target => claim is null
+            ? target.Library.PutAsync(caller.Tenant, upload, target.Conditions, CancellationToken.None)
+            : claim.PutAsync(target.Library, caller.Tenant, upload, target.Conditions));
         if (!result.IsSuccess) return await ExplainAsync(caller, result.Error);
         if (result.Value.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
         return result;
@@ -45,10 +46,12 @@ internal sealed partial class OriginalWriter(
     public async Task<Result<WriteResult, Problem>> RestoreAsync(
         Caller caller, TrashedOriginal entry, string path, bool overwrite, CancellationToken cancellationToken)
     {
-        var limits = AddLimits(WriteConditions.None, caller);
-        var restorer = new OriginalRestorer(libraries.Select(caller));
-        var result = await StoreAsync(caller, limits, () => restorer.RestoreAsync(
-            caller.Tenant, entry, path, overwrite, limits, cancellationToken));
+        var result = await StoreAsync(caller, path, AddLimits(WriteConditions.None, caller), async target =>
+        {
+            var moved = await libraries.Open(caller).PrepareRestoreAsync(entry);
+            return await new OriginalRestorer(target.Library)
+                .RestoreAsync(caller.Tenant, moved, path, overwrite, target.Conditions, cancellationToken);
+        });
         return result.Error?.Kind == OriginalProblems.PreconditionFailed ? OriginalResponse.PathInUse : result;
     }
 
@@ -65,15 +68,15 @@ internal sealed partial class OriginalWriter(
         Caller caller, string path, FocalPoint? point, WriteConditions conditions)
     {
         conditions = AddLimits(conditions, caller);
-        var result = await libraries.Select(caller)
-            .SetFocalPointAsync(caller.Tenant, path, point, conditions, CancellationToken.None);
+        var target = await libraries.Open(caller).PrepareWriteAsync(path, conditions);
+        var result = await target.Library
+            .SetFocalPointAsync(caller.Tenant, path, point, target.Conditions, CancellationToken.None);
         return OriginalResponse.ToProblem(result, conditions) is { } rejected ? rejected : result;
     }
 
     public async Task<Problem?> DeleteAsync(Caller caller, string path, WriteConditions conditions)
     {
-        var result = await libraries.Select(caller)
-            .DeleteAsync(caller.Tenant, path, AddLimits(conditions, caller), CancellationToken.None);
+        var result = await libraries.Open(caller).DeleteAsync(path, AddLimits(conditions, caller));
         if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
         Retire(caller, "deleted", result.Before!);
         return null;
@@ -81,11 +84,16 @@ internal sealed partial class OriginalWriter(
 
     public async Task<OriginalDeletionDto> DeletePrefixAsync(Caller caller, string prefix, CancellationToken aborted)
     {
-        var (library, conditions, deleted) = (libraries.Select(caller), AddLimits(WriteConditions.None, caller), 0);
-        var page = await library.ListAsync(caller.Tenant, new(prefix, null, DeletionsMax), aborted);
+        var (originals, conditions, deleted) = (libraries.Open(caller), AddLimits(WriteConditions.None, caller), 0);
+        var query = new OriginalQuery(prefix, null, await originals.HasUnmovedAsync(aborted) ? MovesMax : DeletionsMax);
+        var page = await originals.ListAsync(query, aborted);
+
+        // The client repeats the request without a cursor, so an empty page would be repeated forever.
+        while (page is { Originals: [], Next: { } next })
+            page = await originals.ListAsync(query with { After = next }, aborted);
         await Parallel.ForEachAsync(page.Originals, Deletions, async (original, _) =>
         {
-            var result = await library.DeleteAsync(caller.Tenant, original.Path, conditions, CancellationToken.None);
+            var result = await originals.DeleteAsync(original.Path, conditions);
             if (result.Status != WriteStatus.Written) return;
             Retire(caller, "deleted", result.Before!);
             Interlocked.Increment(ref deleted);
@@ -94,11 +102,11 @@ internal sealed partial class OriginalWriter(
     }
 
     private async Task<Result<WriteResult, Problem>> StoreAsync(
-        Caller caller, WriteConditions conditions, Func<Task<WriteResult>> write)
+        Caller caller, string path, WriteConditions conditions, Func<WriteTarget, Task<WriteResult>> write)
     {
         try
         {
-            var result = await write();
+            var result = await write(await libraries.Open(caller).PrepareWriteAsync(path, conditions));
             if (OriginalResponse.ToProblem(result, conditions) is { } rejected) return rejected;
             if (result is { Status: WriteStatus.Written, Before: { } replaced }) Retire(caller, "replaced", replaced);
             return result;

@@ -19,8 +19,8 @@ internal sealed class PrepareEndpoint(OriginalLibraries libraries, PreparedUrls 
 
     public async Task<ApiResponse> HandleAsync(ApiRequest call, PrepareOriginalRequest request)
     {
-        var original = await libraries.Select(call.Caller).ResolveAsync(call.Tenant, request.Path, call.RequestAborted);
-        if (original is null) return Problem.Create(OriginalProblems.NotFound);
+        var found = await libraries.Open(call.Caller).ResolveAsync(request.Path, call.RequestAborted);
+        if (found?.Stored is not { } original) return Problem.Create(OriginalProblems.NotFound);
         if ((CheckLane(call) ?? urls.Check(call.Caller, original.Path, request.Prepare)) is { } problem) return problem;
         var order = new PreparationOrder(call.Caller, original.Path, original.Version, request.Prepare)
         {

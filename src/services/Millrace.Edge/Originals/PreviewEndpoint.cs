@@ -34,13 +34,13 @@ internal sealed class PreviewEndpoint(OriginalLibraries libraries, ImageUrlHandl
         var (caller, query) = (call.Caller, call.Http.Query);
         if (!Sizes.TryGetValue((string?)query["size"] ?? "small", out var transform))
             return OriginalRequest.BadParameter("size", "small or large");
-        var library = libraries.Select(caller);
+        var originals = libraries.Open(caller);
         var isTrashed = query.ContainsKey("id");
         var found = isTrashed
-            ? await FindInTrashAsync(library, caller.Tenant, query, call.RequestAborted)
-            : await FindAsync(library, caller.Tenant, query["path"].ToString(), call.RequestAborted);
+            ? await FindInTrashAsync(originals, query, call.RequestAborted)
+            : await FindAsync(originals, query["path"].ToString(), call.RequestAborted);
         if (!found.IsSuccess) return found.Error;
-        var original = found.Value;
+        var (library, original) = found.Value;
         var owner = new OwnerPolicy(
             caller, MountPolicy.Closed, SourcePolicy.ForTenant([], null),
             PlanErrors.GetEffectiveLimits(limits, caller.Limits), Fallback: null);
@@ -62,21 +62,21 @@ internal sealed class PreviewEndpoint(OriginalLibraries libraries, ImageUrlHandl
     }
 
     // This read also refreshes the version that image URLs use, which can lag behind a write on another edge.
-    private static async Task<Result<StoredOriginal, Problem>> FindAsync(
-        OriginalLibrary library, string tenant, string path, CancellationToken cancellationToken)
+    private static async Task<Result<LocatedOriginal, Problem>> FindAsync(
+        TenantOriginals originals, string path, CancellationToken cancellationToken)
     {
         if (OriginalRequest.CheckPath(path) is { } invalid) return invalid;
-        var original = await library.ResolveAsync(tenant, path, cancellationToken);
+        var original = await originals.ResolveAsync(path, cancellationToken);
         return original is null ? Problem.Create(OriginalProblems.NotFound) : original;
     }
 
-    private static async Task<Result<StoredOriginal, Problem>> FindInTrashAsync(
-        OriginalLibrary library, string tenant, IQueryCollection query, CancellationToken cancellationToken)
+    private static async Task<Result<LocatedOriginal, Problem>> FindInTrashAsync(
+        TenantOriginals originals, IQueryCollection query, CancellationToken cancellationToken)
     {
         var id = query["id"].ToString();
         if (!TrashedOriginal.IsId(id) || query.ContainsKey("path"))
             return OriginalRequest.BadParameter("id", "the ID of an entry in the trash, without a path");
-        var page = await library.Trash.ListAsync(tenant, new() { Id = id }, cancellationToken);
-        return page.Entries is [var entry] ? entry.Original : Problem.Create(OriginalProblems.NotInTrash);
+        var original = await originals.FindInTrashAsync(id, cancellationToken);
+        return original is null ? Problem.Create(OriginalProblems.NotInTrash) : original;
     }
 }

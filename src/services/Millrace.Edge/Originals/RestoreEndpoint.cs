@@ -24,9 +24,9 @@ internal sealed class RestoreEndpoint(OriginalLibraries libraries, OriginalWrite
     public async Task<ApiResponse> RestoreAsync(ApiRequest call, RestoreOriginalRequest request)
     {
         var (caller, aborted) = (call.Caller, call.RequestAborted);
-        var library = libraries.Select(caller);
-        var page = await library.Trash.ListAsync(caller.Tenant, new() { Id = request.Id }, aborted);
-        if (page.Entries is not [var entry]) return await RepeatAsync(call, library, request);
+        var originals = libraries.Open(caller);
+        var page = await originals.ListTrashAsync(new() { Id = request.Id }, aborted);
+        if (page.Entries is not [var entry]) return await RepeatAsync(call, originals, request);
         var path = request.Path ?? entry.Original.Path;
         var admission = gate.Enter(caller, Lane.Bulk, entry.Original.Bytes, AdmissionGate.UnlimitedWait);
         if (!admission.IsSuccess) return admission.Error;
@@ -38,20 +38,20 @@ internal sealed class RestoreEndpoint(OriginalLibraries libraries, OriginalWrite
 
     // A retry finds its own result.
     private static async Task<ApiResponse> RepeatAsync(
-        ApiRequest call, OriginalLibrary library, RestoreOriginalRequest request)
+        ApiRequest call, TenantOriginals originals, RestoreOriginalRequest request)
     {
-        var current = request.Path is { } path ? await library.FindAsync(call.Tenant, path, call.RequestAborted) : null;
-        if (current?.RestoredFrom != request.Id) return Problem.Create(OriginalProblems.NotInTrash);
-        return OriginalResponse.From(current);
+        var current = request.Path is { } path ? await originals.FindAsync(path, call.RequestAborted) : null;
+        if (current?.Stored.RestoredFrom != request.Id) return Problem.Create(OriginalProblems.NotInTrash);
+        return OriginalResponse.From(current.Stored);
     }
 
     // With a start, each path gets the version that it had at that time. Otherwise, it gets its last version.
     public async Task<ApiResponse> RestorePrefixAsync(ApiRequest call, RestoreOriginalsRequest request)
     {
         var (caller, aborted) = (call.Caller, call.RequestAborted);
-        var (library, query) = (libraries.Select(caller), request.ToQuery() with { Limit = EntriesMax });
-        var page = Shorten(await library.Trash.ListAsync(
-            caller.Tenant, query with { IsOldestFirst = query.Since is not null, IncludesEvicted = true }, aborted));
+        var query = request.ToQuery() with { Limit = EntriesMax };
+        var page = Shorten(await libraries.Open(caller).ListTrashAsync(
+            query with { IsOldestFirst = query.Since is not null, IncludesEvicted = true }, aborted));
         var entries = page.Entries.Where(entry => !entry.IsEvicted).DistinctBy(entry => entry.Original.Path).ToList();
         var bytes = entries.Sum(entry => entry.Original.Bytes);
         var admission = gate.Enter(caller, Lane.Bulk, bytes, AdmissionGate.UnlimitedWait);
@@ -80,7 +80,8 @@ internal sealed class RestoreEndpoint(OriginalLibraries libraries, OriginalWrite
         await Parallel.ForAsync(0, entries.Count, library.IsLowOnSpace ? OneWrite : Writes, async (index, _) =>
         {
             var (entry, path) = (entries[index], entries[index].Original.Path);
-            if (request.ToQuery().IsSupersededBy(entry, await library.FindAsync(caller.Tenant, path, aborted))) return;
+            var current = await libraries.Open(caller).FindAsync(path, aborted);
+            if (request.ToQuery().IsSupersededBy(entry, current?.Stored)) return;
             writes[index] = await writer.RestoreAsync(caller, entry, path, request.Overwrite, aborted);
         });
         return writes;

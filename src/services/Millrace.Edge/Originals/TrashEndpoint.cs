@@ -22,7 +22,7 @@ internal sealed partial class TrashEndpoint(
         var selection = TrashSelection.Read(call);
         if (!selection.IsSuccess) return selection.Error;
         var query = selection.Value with { After = paging.Value.After, Limit = paging.Value.Limit };
-        var page = await libraries.Select(call.Caller).Trash.ListAsync(call.Tenant, query, call.RequestAborted);
+        var page = await libraries.Open(call.Caller).ListTrashAsync(query, call.RequestAborted);
         return ApiResponse.Json(new TrashPageDto(
             [.. page.Entries.Select(entry => OriginalResponse.ToDto(entry, page.Keep))], page.Next,
             (long)page.Keep.TotalSeconds, page.Bytes, page.Count));
@@ -31,11 +31,13 @@ internal sealed partial class TrashEndpoint(
     public async Task<ApiResponse> EmptyAsync(ApiRequest call, EmptyTrashRequest request)
     {
         var caller = call.Caller;
-        var trash = libraries.Select(caller).Trash;
-        var page = await trash.ListAsync(
-            caller.Tenant, request.ToQuery() with { Id = request.Id, IncludesEvicted = true }, call.RequestAborted);
-        var deleted = page.Entries.Count == 0 ? 0 : await trash.RemoveAsync(
-            caller.Tenant, [.. page.Entries.Select(entry => entry.Id)], options.Value.GetGarbageLimit());
+        var originals = libraries.Open(caller);
+        var page = await originals.ListTrashAsync(
+            request.ToQuery() with { Id = request.Id, IncludesEvicted = true }, call.RequestAborted);
+        if (page.Entries.Count == 0) return ApiResponse.Json(new TrashDeletionDto(0, page.Next));
+        var (ids, deleted) = (page.Entries.Select(entry => entry.Id).ToList(), 0);
+        foreach (var trash in await originals.ListTrashesAsync(call.RequestAborted))
+            deleted += await trash.RemoveAsync(caller.Tenant, ids, options.Value.GetGarbageLimit());
         if (deleted > 0) LogEmptied(caller.Tenant, deleted, caller.Key ?? "none");
         return ApiResponse.Json(new TrashDeletionDto(deleted, page.Next));
     }
@@ -43,16 +45,18 @@ internal sealed partial class TrashEndpoint(
     public async Task<ApiResponse> ConfigureAsync(ApiRequest call, ConfigureTrashRequest settings)
     {
         var caller = call.Caller;
-        var (trash, keep) = (libraries.Select(caller).Trash, TimeSpan.FromSeconds(settings.KeepSeconds));
-        var previous = (await trash.ListAsync(caller.Tenant, new(Limit: 0), call.RequestAborted)).Keep;
-        await trash.SetKeepAsync(caller.Tenant, keep);
+        var (originals, keep) = (libraries.Open(caller), TimeSpan.FromSeconds(settings.KeepSeconds));
+        var previous = (await originals.ListTrashAsync(new(Limit: 0), call.RequestAborted)).Keep;
+        var trashes = await originals.ListTrashesAsync(call.RequestAborted);
+        foreach (var trash in trashes) await trash.SetKeepAsync(caller.Tenant, keep);
         LogConfigured(caller.Tenant, settings.KeepSeconds, caller.Key ?? "none");
 
         // Only turning the trash off does not depend on the clock.
         if (keep == TimeSpan.Zero || (keep < previous && !sweep.HasClockJumped()))
         {
             var limit = options.Value.GetGarbageLimit();
-            await trash.ExpireAsync(caller.Tenant, time.GetUtcNow(), limit, CancellationToken.None);
+            foreach (var trash in trashes)
+                await trash.ExpireAsync(caller.Tenant, time.GetUtcNow(), limit, CancellationToken.None);
         }
         return ApiResponse.Json(new TrashSettingsDto(settings.KeepSeconds));
     }

@@ -46,9 +46,8 @@ internal sealed class Preparer(
 
     private async Task<ResolvedOriginal?> FindAsync(PreparationOrder order, CancellationToken cancellationToken)
     {
-        var library = libraries.Select(order.Caller);
-        var current = await library.FindAsync(order.Caller.Tenant, order.Path, cancellationToken);
-        return current?.Version == order.Version ? new(library, order.Caller.Tenant, current) : null;
+        var found = await libraries.Open(order.Caller).FindAsync(order.Path, cancellationToken);
+        return found?.Stored.Version == order.Version ? new(found.Library, order.Caller.Tenant, found.Stored) : null;
     }
 
     private async Task<List<EntryRequest>> CreateRequestsAsync(

@@ -121,8 +121,7 @@ internal sealed class NamedSourceReader(
         if (location is NamedSourceLocation.InStore stored)
             return (await store.GetAsync(stored.Key, null, cancellationToken), null);
         if (location is not NamedSourceLocation.Original { Path: { } path } || originals is null) return default;
-        var library = originals.Select(caller);
-        return await library.ResolveAsync(caller.Tenant, path, cancellationToken) is { } original
+        return await originals.Open(caller).ResolveAsync(path, cancellationToken) is var (library, original)
             ? (await library.OpenAsync(caller.Tenant, original, null, cancellationToken), original.FocalPoint)
             : default;
     }

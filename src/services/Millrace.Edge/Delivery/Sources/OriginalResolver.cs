@@ -28,12 +28,12 @@ internal sealed partial class OriginalResolver(
         if (libraries is null) return SourceProblems.Rejected("This server has no object store for originals.");
         if (OriginalPath.FromSource(source) is not { } path)
             return SourceProblems.NotFound("A stored original is named as original:///photos/a.jpg.");
-        var library = libraries.Select(caller);
         try
         {
-            var found = await library.FindRecentAsync(
-                caller.Tenant, path, options.Value.RefreshInterval, cancellationToken);
-            return found is null ? ExplainMissing(caller) : new ResolvedOriginal(library, caller.Tenant, found);
+            var found = await libraries.Open(caller)
+                .FindRecentAsync(path, options.Value.RefreshInterval, cancellationToken);
+            if (found is null) return ExplainMissing(caller);
+            return new ResolvedOriginal(found.Library, caller.Tenant, found.Stored);
         }
         catch (ObjectStoreException exception)
         {
