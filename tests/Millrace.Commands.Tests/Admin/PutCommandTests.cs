@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Millrace.Commands.Tests.Admin;
 
-/// <summary>A <c>put</c> command changes only the given fields and prints all, unless it has <c>--replace</c>.</summary>
+/// <summary>A <c>put</c> command changes only the given fields, unless it has <c>--replace</c>.</summary>
 public sealed class PutCommandTests(ManagedServer server) : IClassFixture<ManagedServer>
 {
     [Fact]
