@@ -50,7 +50,8 @@ internal sealed record UploadDto(string Source);
 internal sealed record WebhookDto(string Type, DateTimeOffset Timestamp, JsonElement Data);
 
 internal sealed record OriginalPageDto(
-    IReadOnlyList<Original> Originals, string? Next = null, IReadOnlyList<string>? Folders = null);
+    IReadOnlyList<Original> Originals, string? Next = null, IReadOnlyList<string>? Folders = null,
+    string? Tenant = null, string? HistoryId = null);
 
 internal sealed record CopyDto(
     string Source, string Path, bool Overwrite, bool? RemoveLocation, bool? AllowUndecodable);

@@ -102,6 +102,13 @@ public sealed partial class OriginalsClient
         return page.Originals.FirstOrDefault(original => original.Path == path);
     }
 
+    /// <summary>Returns the current history, or null if there is none, as for a tenant without originals.</summary>
+    public async Task<OriginalsHistory?> GetHistoryAsync(CancellationToken cancellationToken = default)
+    {
+        var page = await GetPageAsync("", null, 1, null, cancellationToken).ConfigureAwait(false);
+        return page is { Tenant: { } tenant, HistoryId: { } id } ? new(tenant, id) : null;
+    }
+
     /// <summary>Lists the originals whose paths start with a prefix, in path order. Requests pages as needed.</summary>
     public IAsyncEnumerable<Original> ListAsync(string prefix = "", CancellationToken cancellationToken = default) =>
         ListModifiedAsync(prefix, since: null, until: null, cancellationToken);

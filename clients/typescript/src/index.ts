@@ -7,7 +7,7 @@ export type { ImageInfo, InfoParts } from "./info.js";
 export type { Job, JobRequest, JobResult, Jobs } from "./jobs.js";
 export type { CopyOptions, FolderEntry, ListOptions, MoveOptions, Original, Originals } from "./originals.js";
 export type { FocalPoint, FocalPointOptions, UploadOptions, UploadUrl, UploadUrlOptions } from "./originals.js";
-export { uploadToUrl } from "./originals.js";
+export { type OriginalsHistory, uploadToUrl } from "./originals.js";
 export type { Preparation, PreparedSize, PrepareOptions } from "./preparation.js";
 export type { ProgressOptions, UploadProgress } from "./progress.js";
 export type { RetryOptions } from "./retries.js";

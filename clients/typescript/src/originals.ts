@@ -120,8 +120,18 @@ export interface FolderEntry {
   original?: Original;
 }
 
+/** While a history stays the same, an original that is gone was deleted or replaced on purpose. */
+export interface OriginalsHistory {
+  /** The ID of the tenant that owns the originals. */
+  tenant: string;
+  /** Changes when a backup is restored. */
+  id: string;
+}
+
 interface Page {
   originals: Original[];
+  tenant?: string;
+  historyId?: string;
   folders?: string[];
   next?: string | null;
 }
@@ -206,6 +216,12 @@ export class Originals {
     // A path sorts before every longer path that starts with it.
     const page = await this.#getPage({ prefix: path, limit: 1 }, signal);
     return page.originals.find((original) => original.path === path);
+  }
+
+  /** Returns the current history, or undefined if there is none, as for a tenant without originals. */
+  async getHistory({ signal }: RequestOptions = {}): Promise<OriginalsHistory | undefined> {
+    const { tenant, historyId } = await this.#getPage({ limit: 1 }, signal);
+    return tenant && historyId ? { tenant, id: historyId } : undefined;
   }
 
   /** Lists the originals whose paths start with a prefix, in path order. Requests pages as needed. */

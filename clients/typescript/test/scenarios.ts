@@ -43,6 +43,8 @@ async function storeOriginals(): Promise<string> {
   report("replace", await failure(client.originals.upload(path, photo, { ifMatch: original.etag })));
   report("download", photo.equals(await client.originals.download(path)));
   report("find", (await client.originals.find(path))?.etag === original.etag, !(await client.originals.find("a b")));
+  const history = await client.originals.getHistory();
+  report("history", Boolean(history?.tenant), history?.id.length);
   const { url } = await client.originals.createUploadUrl("a b/signed.jpg", { bytesMax: photo.length });
   report("signed upload", (await uploadToUrl(url, photo)).source);
   report("signed upload too large", await failure(uploadToUrl(url, Buffer.concat([photo, Buffer.of(0)]))));

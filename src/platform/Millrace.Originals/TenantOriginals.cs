@@ -29,6 +29,12 @@ public sealed class TenantOriginals
     public async ValueTask<bool> HasUnmovedAsync(CancellationToken cancellationToken) =>
         await FindPreviousAsync(cancellationToken) is not null;
 
+    /// <summary>Returns the stores whose originals a listing combines.</summary>
+    internal async Task<IObjectStore[]> ListStoresAsync(CancellationToken cancellationToken) =>
+        await FindPreviousAsync(cancellationToken) is { } previous
+            ? [_current.Store, previous.Library.Store]
+            : [_current.Store];
+
     /// <inheritdoc cref="OriginalLibrary.FindAsync"/>
     public ValueTask<LocatedOriginal?> FindAsync(string path, CancellationToken cancellationToken) =>
         LocateAsync(path, library => new(library.FindAsync(_tenant, path, cancellationToken)), cancellationToken);

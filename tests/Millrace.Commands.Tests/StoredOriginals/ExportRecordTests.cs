@@ -1,3 +1,8 @@
+using System.Text;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Extensions;
+using Millrace.Engines;
 using Millrace.Primitives.Files;
 
 namespace Millrace.Commands.Tests.StoredOriginals;
@@ -59,22 +64,62 @@ public sealed class ExportRecordTests(ShopServer server) : IDisposable
     }
 
     [Fact]
-    public async Task Delete_WithAnotherKeyInTheSameFile_DoesNotTrustTheRecord()
+    public async Task Delete_WithAnotherKeyOfTheSameTenant_TrustsTheRecord()
     {
         await _shop.Originals.Trash.SetKeepAsync(TimeSpan.Zero, Cancel);
         await _shop.StoreAsync("a.jpg", "b.jpg");
         await _shop.RunAsync(0, "export", Out, "--key-file", WriteKey("mr_first"));
         await _shop.Originals.DeleteAsync("b.jpg", Cancel);
 
-        await _shop.RunAsync(1, "export", Out, "--delete", "--key-file", WriteKey("mr_second"));
+        await _shop.RunAsync(0, "export", Out, "--delete", "--key-file", WriteKey("mr_second"));
 
-        Assert.True(File.Exists(Path.Combine(Out, "b.jpg")));
+        Assert.Equal(["api.key", "out/a.jpg"], _shop.Images);
 
         string WriteKey(string key)
         {
             AtomicFile.Write(_shop.Disk["api.key"], key, AtomicFile.OwnerOnly);
             return _shop.Disk["api.key"];
         }
+    }
+
+    [Fact]
+    public async Task Mirror_WithARecordOfRelease07_FollowsTheServer_AndKeepsWhatARestoreMayHaveTaken()
+    {
+        string[] names = ["later.jpg", "replaced.jpg", "trashed.jpg"];
+        _shop.Write([.. names.Select(name => "out/" + name)]);
+        var files = names.ToDictionary(name => name, name => ModelWorld.Hash(Read("out/" + name)));
+        var source = ModelWorld.Hash(Encoding.UTF8.GetBytes($"\n{_shop.Tenant}\n"));
+        var record = new Dictionary<string, object> { [source] = files };
+        _shop.Disk.Write("out/.millrace-export", JsonSerializer.SerializeToUtf8Bytes(record));
+        await _shop.StoreAsync("replaced.jpg");
+        await _shop.StoreAsync("trashed.jpg", Read("out/trashed.jpg"));
+        await _shop.Originals.DeleteAsync("trashed.jpg", Cancel);
+
+        await _shop.RunAsync(0, "export", Out, "--delete", "--dry-run");
+        Assert.Equal(3, _shop.Images.Count());
+        var output = await _shop.RunAsync(0, "export", Out, "--delete");
+
+        var copies = _shop.Images.Except(["out/replaced.jpg"]).ToList();
+        Assert.Equal([Shop.Image("out/later.jpg"), Shop.Image("out/replaced.jpg")], copies.Select(Read));
+        Assert.All(copies, copy => Assert.StartsWith("out/.millrace-kept/", copy));
+        Assert.All(copies, copy => Assert.Contains(copy, output));
+        Assert.Equal(Shop.Image("replaced.jpg"), Read("out/replaced.jpg"));
+        Assert.DoesNotContain(source, File.ReadAllText(_shop.Disk["out/.millrace-export"]));
+    }
+
+    [Fact]
+    public async Task Mirror_OfARegionThatServesOnlyLiveOriginals_FollowsTheServer_ExceptForAddedFiles()
+    {
+        await using var region = await StubServer.StartAsync(ServeOnlyLiveOriginalsAsync);
+        using var excluded = new Shop(region.Endpoint, _shop.Tenant);
+        await _shop.StoreAsync("a.jpg", "gone.jpg");
+        await excluded.RunAsync(0, "export", Out);
+        await _shop.Originals.DeleteAsync("gone.jpg", Cancel);
+        _shop.Write("out/added.jpg");
+
+        Assert.Contains("added.jpg", await excluded.RunAsync(1, "export", Out, "--delete"));
+
+        Assert.Equal(["out/a.jpg", "out/added.jpg"], _shop.Images);
     }
 
     [Fact]
@@ -127,6 +172,22 @@ public sealed class ExportRecordTests(ShopServer server) : IDisposable
         await _shop.RunAsync(2, "download", "a.jpg", document);
 
         Assert.Equal("Dear reader", File.ReadAllText(document));
+    }
+
+    private async Task ServeOnlyLiveOriginalsAsync(HttpContext context)
+    {
+        if (context.Request.Method != "GET" || !context.Request.Path.StartsWithSegments("/v1/originals"))
+        {
+            var problem = new { type = "urn:millrace:problem:region-not-allowed", title = "Excluded", status = 403 };
+            context.Response.StatusCode = problem.status;
+            await context.Response.WriteAsJsonAsync(problem, options: null, "application/problem+json", Cancel);
+            return;
+        }
+        using var request = new HttpRequestMessage(HttpMethod.Get, context.Request.GetEncodedPathAndQuery());
+        request.Headers.Add("Millrace-Tenant", _shop.Tenant);
+        using var response = await server.Service.Client.SendAsync(request, Cancel);
+        context.Response.ContentType = $"{response.Content.Headers.ContentType}";
+        await response.EnsureSuccessStatusCode().Content.CopyToAsync(context.Response.Body, Cancel);
     }
 
     private byte[] Read(string file) => File.ReadAllBytes(_shop.Disk[file]);

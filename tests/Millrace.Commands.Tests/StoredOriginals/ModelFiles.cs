@@ -37,12 +37,19 @@ internal sealed class ModelFiles(ModelWorld world, ModelRunner runner, Random ra
         Assert.False((await runner.RunAsync(command, _ => false, IsIn("photos/"))).IsDone);
     }
 
-    /// <summary>Updates a mirror that nobody edits. That needs no flag, whatever has happened on the server.</summary>
+    /// <summary>Updates a mirror that nobody edits. That needs a flag only for files from an earlier history.</summary>
     public async Task MirrorAsync()
     {
-        var step = await runner.RunAsync(
-            ["originals", "export", world.Disk["mirror"], "--delete"], _ => false, IsIn("mirror/"));
+        string[] command = ["originals", "export", world.Disk["mirror"], "--delete"];
+        var onlyCopies = runner.FindOnlyCopies(await world.ObserveAsync()).Where(IsIn("mirror/")).ToList();
+        var step = await runner.RunAsync(command, _ => false, IsIn("mirror/"));
         if (step.After.Live.Count == 0) return;
+        if (onlyCopies.Count > 0)
+        {
+            Assert.False(step.IsDone);
+            Assert.All(onlyCopies, file => Assert.Contains(file, step.Result.Errors));
+            step = await runner.RunAsync([.. command, "--force"], _ => false, IsIn("mirror/"));
+        }
         Assert.True(step.IsDone);
         Assert.Equal(
             step.After.Live.ToDictionary(each => "mirror/" + each.Key, each => each.Value),

@@ -14,11 +14,19 @@ internal sealed record ModelStep(WorldState Before, WorldState After, ModelResul
 /// <summary>
 /// Runs and kills commands on a <see cref="ModelWorld"/>. After each step, including a killed one, every image must be
 /// live or in the trash, and nothing outside the command's target may have changed. The bytes of every local file must
-/// still exist somewhere, unless an export has left the file equal to its original, or the command has <c>--force</c>.
+/// still exist somewhere, unless an export since the last restore has left the file equal to its original, or the
+/// command has <c>--force</c>.
 /// </summary>
 internal sealed class ModelRunner(ModelWorld world, Random random)
 {
     private readonly HashSet<KeyValuePair<string, string>> _exported = [];
+
+    /// <summary>Notes a restore or a migration, after which an earlier export proves nothing.</summary>
+    public void StartHistory() => _exported.Clear();
+
+    /// <summary>Returns the files whose bytes the server lacks, and is not known to have deleted.</summary>
+    public IEnumerable<string> FindOnlyCopies(WorldState state) =>
+        state.Files.Except(_exported).Where(file => !state.Images.Contains(file.Value)).Select(file => file.Key);
 
     /// <summary>Runs a step. A third are first killed after their first effect, some with the server.</summary>
     public async Task<ModelStep> RunAsync(

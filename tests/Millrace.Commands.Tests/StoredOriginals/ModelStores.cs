@@ -1,7 +1,9 @@
+using Millrace.Engines;
+
 namespace Millrace.Commands.Tests.StoredOriginals;
 
 /// <summary>Backs up, restores and migrates a <see cref="ModelWorld"/>, and checks what the backup contains.</summary>
-internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random random)
+internal sealed class ModelStores(ModelWorld world, ModelRunner runner, ModelFiles files, Random random)
 {
     // A migration writes this file just before it moves the first original.
     private const string BucketRecord = "data/originals.bucket";
@@ -9,6 +11,7 @@ internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random r
     private static readonly string[] Migration = ["originals", "migrate"];
 
     private WorldState? _backup;
+    private int _olderCount;
 
     // An update either contains every image, or is rejected and changes nothing. It cannot contain a bucket.
     public async Task BackUpAsync()
@@ -24,17 +27,28 @@ internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random r
 
     public async Task RestoreAsync()
     {
-        if (world.HasBucket || _backup is null) return;
-        await world.KillServerAsync();
-        Directory.Delete(world.ServerDisk["data"], recursive: true);
-        string[] command = ["restore", world.Disk["backup"]];
-        var isKilled = random.Next(2) == 0
-            && await runner.KillAsync(command, () => DescribeAsync(world.ServerDisk["data"]));
+        if (!world.HasBucket && _backup is not null) await RestoreAsync("backup", _backup);
+    }
 
-        // The kill can come after the last step, and a restore into a complete directory is refused.
-        Assert.True((await runner.ExecuteAsync(command)).ExitCode == 0 || isKilled);
-        await world.RestartAsync();
-        AssertSameOriginals(_backup, await world.ObserveAsync());
+    /// <summary>Goes back to a backup that lacks uploads which the mirror and the latest backup have.</summary>
+    public async Task RestoreOlderAsync()
+    {
+        if (world.HasBucket) return;
+        await BackUpAsync();
+        var (older, state) = ($"older{_olderCount++}", _backup!);
+        (await ChildProcess.RunAsync(new("cp", ["-a", world.Disk["backup"], world.Disk[older]]))).EnsureSuccess("cp");
+        foreach (var path in state.Live.Keys.Take(1).Append($"{older}.png"))
+        {
+            using var image = new MemoryStream(files.CreateImage());
+            await world.Originals.UploadAsync(path, image, cancellationToken: Cancel);
+        }
+        await files.MirrorAsync();
+        await BackUpAsync();
+        await RestoreAsync(older, state);
+        await files.MirrorAsync();
+        Assert.Equal(2, (await runner.ExecuteAsync("backup", world.Disk["backup"])).ExitCode);
+        Assert.Equal(0, (await runner.ExecuteAsync("backup", world.Disk["backup"], "--force")).ExitCode);
+        _backup = state;
     }
 
     /// <summary>Moves to a bucket. A backup runs before, between the two attempts, and afterward.</summary>
@@ -50,9 +64,25 @@ internal sealed class ModelStores(ModelWorld world, ModelRunner runner, Random r
         await runner.ExecuteAsync("backup", world.Disk["backup"]);
         Assert.Equal(before.Images, await world.ReadBackupAsync());
         Assert.Equal(0, (await runner.ExecuteAsync(Migration)).ExitCode);
+        runner.StartHistory();
         await world.RestartAsync();
         AssertSameOriginals(before, await world.ObserveAsync());
         await BackUpAsync();
+    }
+
+    private async Task RestoreAsync(string backup, WorldState expected)
+    {
+        await world.KillServerAsync();
+        Directory.Delete(world.ServerDisk["data"], recursive: true);
+        string[] command = ["restore", world.Disk[backup]];
+        var isKilled = random.Next(2) == 0
+            && await runner.KillAsync(command, () => DescribeAsync(world.ServerDisk["data"]));
+
+        // The kill can come after the last step, and a restore into a complete directory is refused.
+        Assert.True((await runner.ExecuteAsync(command)).ExitCode == 0 || isKilled);
+        runner.StartHistory();
+        await world.RestartAsync();
+        AssertSameOriginals(expected, await world.ObserveAsync());
     }
 
     private static Task<string> DescribeAsync(string path) => Task.FromResult(ModelRunner.DescribeDirectory(path));

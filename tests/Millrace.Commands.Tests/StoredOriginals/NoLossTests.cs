@@ -21,13 +21,13 @@ public sealed class NoLossTests
         var runner = new ModelRunner(world, random);
         var files = new ModelFiles(world, runner, random);
         var history = new ModelHistory(world, runner, files, random);
-        var stores = new ModelStores(world, runner, random);
+        var stores = new ModelStores(world, runner, files, random);
         Func<Task>[] steps =
         [
             history.ImportAsync, history.ImportAsync, history.ImportAsync, history.ExportAsync, history.RenameAsync,
             history.OverwriteAsync, history.DeleteAsync, history.DeleteAmbiguousAsync, history.UndoAfterFullDiskAsync,
             history.EmptyTrashAsync, files.ExportOverPhotosAsync, files.MirrorAsync, files.ConvertAsync,
-            stores.BackUpAsync, stores.RestoreAsync,
+            stores.BackUpAsync, stores.RestoreAsync, stores.RestoreOlderAsync,
         ];
         await history.ImportAsync();
         for (var round = 1; round <= rounds; round++)

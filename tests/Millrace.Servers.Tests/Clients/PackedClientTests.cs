@@ -40,6 +40,7 @@ public sealed partial class PackedClientTests(ClientPackages packages) : IClassF
         replace: succeeded
         download: true
         find: true true
+        history: true 32
         signed upload: original:///a b/signed.jpg
         signed upload too large: 413 too-many-bytes
         list: a b/signed.jpg

@@ -67,6 +67,8 @@ internal sealed class Scenarios(MillraceClient client, ImageUrlBuilder urls, Htt
         Report("download", (await originals.DownloadAsync(Path)).SequenceEqual(_photo));
         var found = await originals.FindAsync(Path);
         Report("find", found?.ETag == original.ETag, await originals.FindAsync("a b") is null);
+        var history = await originals.GetHistoryAsync();
+        Report("history", history?.Tenant.Length > 0, history?.Id.Length);
         var upload = await originals.CreateUploadUrlAsync("a b/signed.jpg", new() { BytesMax = _photo.Length });
         var anonymous = CreateClient(null).Originals;
         Report("signed upload", (await anonymous.UploadToUrlAsync(upload.Url, Photo)).Source);

@@ -177,6 +177,34 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     }
 
     [Fact]
+    public async Task Export_AfterTheBucketWasRestored_KeepsWhatTheBackupLacks()
+    {
+        var blocks = Documents.Blocks("operate/backup.md", "shell")
+            .Where(block => block.Contains("rclone", StringComparison.Ordinal)).ToList();
+        var sync = blocks.Single(block => block.Contains("rclone sync", StringComparison.Ordinal));
+        string[] export = ["originals", "export", _all["mirror"], "--delete"];
+        UseBucket(Originals);
+        await _all.ServeAsync("data", async client =>
+        {
+            await PutAsync(client, "a.png");
+            await _all.RunInAsync(0, "data", export);
+            await RunRcloneAsync($"{blocks[0]}\n{sync}");
+            await PutAsync(client, "later.png");
+            await _all.RunInAsync(0, "data", export);
+        });
+
+        // A bucket reports its modification times in seconds.
+        await RunRcloneAsync($"sleep 1; rclone delete store:millrace/originals/\n{blocks[^1]}");
+
+        await _all.ServeAsync("data", async client =>
+        {
+            await AssertOriginalsAsync(client, "a.png");
+            Assert.Contains("later.png", await _all.RunInAsync(1, "data", export));
+        });
+        Assert.Single(_all.Find("mirror", "later.png"));
+    }
+
+    [Fact]
     public async Task Backup_OfAServerWithoutALocalStore_RestoresItsTenantsKeysAndUsage()
     {
         UseBucket(Store);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Millrace.Core.Directories;
 using Millrace.Hosting.Secrets;
+using Millrace.Originals;
 using Millrace.Primitives.Files;
 
 namespace Millrace.Hosting.SingleServer;
@@ -15,8 +16,10 @@ internal sealed class DataDirectory : IDisposable
     private const string AddressName = "operator.url";
     private const string PublicName = "server.url";
     private const string ManagementName = "management.url";
+    private const string HistoryName = "history.id";
     private const string IgnoreName = ".gitignore";
     private const int SecretBytes = 32;
+    private const int IdDigits = 32;
 
     // The minimum secret length that edges and the management service accept.
     private const int SecretLengthMin = 16;
@@ -131,6 +134,16 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>Writes the public listener's URL to a file, where the commands for originals find it.</summary>
     public void WritePublicUrl(string address) =>
         AtomicFile.Write(Path.Combine(_path, PublicName), address, AtomicFile.Readable);
+
+    /// <summary>Returns the directory's ID, and creates it in a new or restored directory.</summary>
+    public DataDirectoryId ReadId()
+    {
+        var path = Path.Combine(_path, HistoryName);
+        if (AtomicFile.Read(path) is { } recorded) return new(recorded);
+        var fresh = RandomNumberGenerator.GetHexString(IdDigits, lowercase: true);
+        DataStoreCheck.WriteUnlessFull(path, fresh);
+        return new(fresh);
+    }
 
     /// <summary>Records the buckets that the server has started with.</summary>
     public void RecordBuckets(IConfiguration settings) => DataBuckets.Record(_path, settings);

@@ -54,15 +54,29 @@ internal static class DataStoreCheck
         try
         {
             await identity.ReadAsync(store, NewId(), cancellationToken);
-            if (AtomicFile.Read(path) != identity.Text) AtomicFile.Write(path, identity.Text, AtomicFile.Readable);
+            if (AtomicFile.Read(path) != identity.Text) WriteUnlessFull(path, identity.Text);
         }
-        catch (IOException exception)
-            when (exception is ObjectStoreException { Fault: ObjectStoreFault.Full } or { HResult: NoSpace })
+        catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Full)
         {
-            // The server must start, because its cleanup frees space.
-            ConsoleLog.Print(LogLevel.Warning, $"warning: '{path}' was not written because the disk is full.");
+            WarnOfFullDisk(path);
         }
     }
+
+    /// <summary>Records an ID. A server must start on a full disk, because its cleanup frees space.</summary>
+    public static void WriteUnlessFull(string path, string id)
+    {
+        try
+        {
+            AtomicFile.Write(path, id, AtomicFile.Readable);
+        }
+        catch (IOException exception) when (exception.HResult == NoSpace)
+        {
+            WarnOfFullDisk(path);
+        }
+    }
+
+    private static void WarnOfFullDisk(string path) =>
+        ConsoleLog.Print(LogLevel.Warning, $"warning: '{path}' was not written because the disk is full.");
 
     private static void VerifyFiles(string data)
     {

@@ -91,6 +91,7 @@ internal static class Server
         AddCallers(builder.Services, management);
         builder.Services.AddEdgeDispatch();
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals().AddEdgeErasure();
+        builder.Services.AddSingleton(folder.ReadId());
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
         if (DataBuckets.List(builder.Configuration).Count > 0) AddBucketWatcher(builder.Services, arguments);

@@ -69,7 +69,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
 
     public StoredNames Names { get; } = new(Originals, Parsed.GetValue(ExactNames), Cancel);
 
-    /// <summary>Identifies the tenant. It contains the API key, so only its hash may be stored.</summary>
+    /// <summary>The API key and <c>--tenant</c>. Only its hash may be stored.</summary>
     public required string Account { get; init; }
 
     public bool IsDryRun => Parsed.GetValue(DryRun);

@@ -38,6 +38,13 @@ public sealed record OriginalPageDto(
 {
     [Description("The paths of the page's folders, each with a final slash. Included only with a delimiter.")]
     public IReadOnlyList<string>? Folders { get; init; }
+
+    [Description("The ID of the tenant that owns the originals.")]
+    public string? Tenant { get; init; }
+
+    [Description("Changes when a backup is restored. While it stays the same, an original that is gone was deleted or "
+        + "replaced on purpose. Absent if the tenant has no originals, or if a full store cannot record it.")]
+    public string? HistoryId { get; init; }
 }
 
 public sealed record OriginalDeletionDto(

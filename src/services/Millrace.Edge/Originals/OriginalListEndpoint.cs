@@ -9,7 +9,7 @@ using Millrace.Originals;
 namespace Millrace.Edge.Originals;
 
 /// <summary>Handles <c>GET /v1/originals</c>. A cursor is the last path or folder of a page, in Base64url.</summary>
-internal sealed class OriginalListEndpoint(OriginalLibraries libraries)
+internal sealed class OriginalListEndpoint(OriginalLibraries libraries, OriginalHistory history)
 {
     public static Paging Pages { get; } = ApiPages.Create(limitDefault: 100, limitMax: 1_000, IsCursor);
 
@@ -34,10 +34,19 @@ internal sealed class OriginalListEndpoint(OriginalLibraries libraries)
         var fallback = new PathFallback(originals, call.RequestAborted);
         selection = selection with { Prefix = await fallback.ResolvePrefixAsync(selection.Prefix, after) };
         var page = await originals.ListAsync(selection, call.RequestAborted);
+
+        // Reading the ID can store it, and a region must store nothing for a tenant that does not use it.
+        var historyId = page.StoredCount == 0
+            ? null
+            : await history.ReadIdAsync(originals, caller.Tenant, call.RequestAborted);
         return ApiResponse.Json(new OriginalPageDto(
             [.. page.Originals.Select(OriginalResponse.ToDto)], page.Next is { } next ? ToCursor(next) : null,
             page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax)
-        { Folders = selection.GroupsFolders ? page.Folders : null });
+        {
+            Folders = selection.GroupsFolders ? page.Folders : null,
+            Tenant = caller.Tenant,
+            HistoryId = historyId,
+        });
     }
 
     private static string ToCursor(string path) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(path));

@@ -28,7 +28,7 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddUploadEvents().AddSingleton<UploadReporter>().AddSingleton<PrepareEndpoint>();
-        services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>();
+        services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>().AddSingleton<OriginalHistory>();
         services.AddSingleton<TaskList>().AddSingleton<TaskRunner>().AddSingleton<ITaskHandler, UploadExpiry>();
         services.AddHostedService(provider => provider.GetRequiredService<TaskRunner>());
         services.AddHostedService(provider => provider.GetRequiredService<OriginalPurger>());
