@@ -25,12 +25,13 @@ simulate() {
   DOTNET_GCgen0size=0x4000000 DOTNET_ReadyToRun=0 exec artifacts/bin/Millrace.Simulation/debug/Millrace.Simulation "$@"
 }
 
-# kernel-kill, poison and stop test a single service. The other drills run a region in network namespaces. Without a
-# name, the four drills of CI run.
+# kernel-kill, poison, stop and power-cut-server test a single service. The other drills run a region in network
+# namespaces. Without a name, the four drills of CI run.
 drills() {
   need_dotnet
   case "${1:-}" in
     kernel-kill | poison | stop | docs | upgrade) ;;
+    power-cut-server) power_cut_drill "$@" ;;
     *) region_drills "$@" ;;
   esac
   local name
@@ -42,7 +43,7 @@ drills() {
       stop) drill_tests '*EndTests' ;;
       docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
       upgrade) upgrade_drill 0.7 7cb7319a ;;
-      *) die "'$name' is a region drill and cannot be combined with single-service drills" ;;
+      *) die "'$name' cannot be combined with these drills; run it separately" ;;
     esac
   done
 }
@@ -50,6 +51,15 @@ drills() {
 drill_tests() {
   build_one tests/Millrace.Servers.Tests src clients/dotnet tests
   artifacts/bin/Millrace.Servers.Tests/debug/Millrace.Servers.Tests --output Detailed --filter-class "$1"
+}
+
+# The disks are mounted in a private mount namespace, which disappears with its last process.
+power_cut_drill() {
+  [ "$(id -u)" = 0 ] || die "this drill mounts file systems; run it as root"
+  want_sandbox; want mkfs.ext4 e2fsprogs; install_missing
+  build_one src/app/Millrace src clients/dotnet
+  build_one drills/Millrace.Drills drills tests/Millrace.Engines src clients/dotnet packaging/systemd
+  exec unshare --mount artifacts/bin/Millrace.Drills/debug/Millrace.Drills "$@"
 }
 
 # The drills run in private network and mount namespaces, which disappear with their last process.
@@ -64,7 +74,7 @@ region_drills() {
 # build_harness PROJECT ARGS…: builds a program in drills/ and, if the arguments start a region, what the region runs.
 build_harness() {
   say "building"
-  build_one "drills/$1" drills tests/Millrace.Engines src packaging/systemd
+  build_one "drills/$1" drills tests/Millrace.Engines src clients/dotnet packaging/systemd
   [[ " $* " =~ \ --(help|list|report|guarantees)\  ]] || build_packaged
 }
 

@@ -1,7 +1,13 @@
 using System.CommandLine;
 using Millrace.Drills;
 using Millrace.Drills.Demo;
+using Millrace.Drills.PowerCut;
 
 var invocation = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromMinutes(2) };
-var parsed = args is ["demo", .. var options] ? DemoCommand.Create().Parse(options) : DrillCommand.Create().Parse(args);
+var parsed = args switch
+{
+    ["demo", .. var options] => DemoCommand.Create().Parse(options),
+    ["power-cut-server", .. var options] => PowerCutCommand.Create().Parse(options),
+    _ => DrillCommand.Create().Parse(args),
+};
 return await parsed.InvokeAsync(invocation);

@@ -20,9 +20,10 @@ internal sealed partial class HostDisk : IAsyncDisposable
     private const int BlockBytes = 1024;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
     private readonly string _image;
+    private readonly string _options;
     private bool _mounted;
 
-    private HostDisk(string folder) => (Folder, _image) = (folder, folder + ".ext4");
+    private HostDisk(string folder, string options) => (Folder, _image, _options) = (folder, folder + ".ext4", options);
 
     /// <summary>The mount point.</summary>
     public string Folder { get; }
@@ -35,9 +36,9 @@ internal sealed partial class HostDisk : IAsyncDisposable
     /// <summary>Creates and mounts an empty disk.</summary>
     /// <param name="folder">The mount point. The image file is created next to it.</param>
     /// <exception cref="InvalidOperationException">A system command failed. The message has its output.</exception>
-    public static async Task<HostDisk> CreateAsync(string folder, int megabytes)
+    public static async Task<HostDisk> CreateAsync(string folder, int megabytes, string mountOptions = "loop")
     {
-        var disk = new HostDisk(folder);
+        var disk = new HostDisk(folder, mountOptions);
         Directory.CreateDirectory(folder);
         File.Delete(disk._image);
         await Shell.RunAsync(string.Create(CultureInfo.InvariantCulture, $"truncate -s {megabytes}M {disk._image}"));
@@ -124,7 +125,7 @@ internal sealed partial class HostDisk : IAsyncDisposable
 
     private async Task MountAsync()
     {
-        await Shell.RunAsync($"mount -o loop {_image} {Folder}");
+        await Shell.RunAsync($"mount -o {_options} {_image} {Folder}");
         _mounted = true;
     }
 

@@ -109,7 +109,7 @@ public sealed class ChecksTests : IDisposable
         var (_, checks) = await RunAsync("--list");
 
         Assert.Equal(
-            ["service:kernel-kill"],
+            ["service:kernel-kill", "service:power-cut-server"],
             checks.Split('\n').Where(name => name.StartsWith("service:", StringComparison.Ordinal)));
     }
 
