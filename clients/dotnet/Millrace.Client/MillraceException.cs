@@ -22,8 +22,8 @@ public sealed class MillraceException(
     public TimeSpan? RetryAfter { get; } = retryAfter;
 
     /// <summary>Whether the same request might succeed later.</summary>
-    public bool IsTransient =>
-        WasDeferred || ((int)StatusCode is 408 or 500 or 502 or 503 or 504 && Code != "original-corrupt");
+    public bool IsTransient => WasDeferred
+        || ((int)StatusCode is 408 or 500 or 502 or 503 or 504 && Code is not ("original-corrupt" or "store-damaged"));
 
     /// <summary>Whether the server asked for a retry without acting on the request.</summary>
     internal bool WasDeferred =>

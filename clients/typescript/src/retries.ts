@@ -69,5 +69,6 @@ function hadNoEffect(error: unknown): boolean {
 
 function isTransient(error: unknown): boolean {
   if (!(error instanceof MillraceError)) return true;
-  return transientStatuses.includes(error.status) && error.code !== "original-corrupt";
+  if (error.code === "original-corrupt" || error.code === "store-damaged") return false;
+  return transientStatuses.includes(error.status);
 }
