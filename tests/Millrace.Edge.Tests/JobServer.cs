@@ -218,7 +218,7 @@ internal sealed class JobServerParts
 internal static class JobResponseExtensions
 {
     public static async Task<JsonElement> JsonAsync(this HttpResponseMessage response) =>
-        JsonDocument.Parse(await response.TextAsync()).RootElement;
+        JsonElement.Parse(await response.TextAsync());
 
     public static async Task<string> StateAsync(this HttpResponseMessage response) =>
         (await response.JsonAsync()).GetProperty("state").GetString()!;

@@ -84,7 +84,8 @@ internal sealed class RunningServer(string name, ProcessStartInfo start, Uri add
         if (IsRunning)
         {
             Signal(Signals.Terminate);
-            await Task.WhenAny(WaitForExitAsync(), Task.Delay(StopTimeout, TimeProvider.System));
+            Task exit = WaitForExitAsync().WaitAsync(StopTimeout, TimeProvider.System);
+            await exit.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         await base.DisposeAsync();
         folder.Delete(recursive: true);

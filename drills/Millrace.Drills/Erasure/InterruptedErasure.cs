@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Millrace.Drills.Faults;
 using Millrace.Drills.Running;
 using Millrace.Harness.Load;

@@ -58,7 +58,7 @@ public sealed class EraseCommandTests
     {
         var calls = 0;
         await using var server = await StubServer.StartAsync(context => ++calls > responses
-            ? Task.Delay(Timeout.Infinite, context.RequestAborted)
+            ? Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted)
             : RespondAsync(
                 context, 202, $""" "originals": 0, "complete": false, "next": "1", "waitingFor": "step {calls}" """));
         using var shop = new Shop(server.Endpoint, "open");

@@ -34,7 +34,7 @@ internal sealed class EventReceiver : StubServer
         var body = await reader.ReadToEndAsync();
         var headers = context.Request.Headers;
         Posts.Enqueue((context.Request.ContentType!, headers.Authorization, headers["Stripe-Version"],
-            JsonDocument.Parse(body).RootElement));
+            JsonElement.Parse(body)));
         await _respond(Interlocked.Increment(ref _posts), body, context);
     }
 }

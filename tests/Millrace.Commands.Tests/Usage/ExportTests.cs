@@ -282,7 +282,7 @@ public sealed class ExportTests : IAsyncLifetime
 
     private static void RecordEvents(Dictionary<string, long> taken, string body)
     {
-        foreach (var one in JsonDocument.Parse(body).RootElement.EnumerateArray())
+        foreach (var one in JsonElement.Parse(body).EnumerateArray())
         {
             lock (taken) taken[Text(one, "id")] = Billable(one);
         }
@@ -308,6 +308,6 @@ public sealed class ExportTests : IAsyncLifetime
     {
         var (exitCode, output, errors) = await MillraceProcess.RunAsync(["usage", "export", .. arguments]);
         var lines = Encoding.UTF8.GetString(output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        return (exitCode, [.. lines.Select(line => JsonDocument.Parse(line).RootElement)], errors);
+        return (exitCode, [.. lines.Select(line => JsonElement.Parse(line))], errors);
     }
 }

@@ -39,7 +39,7 @@ public sealed class ServedUsageTests
         using var answer = await service.Client.SendAsync(request, TestContext.Current.CancellationToken);
         var text = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-        var usage = JsonDocument.Parse(text).RootElement.GetProperty("usage").EnumerateArray();
+        var usage = JsonElement.Parse(text).GetProperty("usage").EnumerateArray();
         return usage.FirstOrDefault();
     }
 }

@@ -325,7 +325,7 @@ public sealed class InternalTests
         using var worker = await FakeWorker.JoinAsync(edge, 1, "w1");
 
         var text = await worker.Client.GetStringAsync("/internal/v1/status", Cancel);
-        var status = JsonDocument.Parse(text).RootElement;
+        var status = JsonElement.Parse(text);
 
         Assert.Equal("edge one", status.GetProperty("edge").GetString());
         var listed = Assert.Single(status.GetProperty("workers").EnumerateArray());

@@ -54,7 +54,7 @@ public sealed class ResponseCountPersistenceTests
     private static async Task<List<JsonElement>> WindowsAsync(Service service)
     {
         var text = await service.Client.GetStringAsync("/v1/service", Cancel);
-        return [.. JsonDocument.Parse(text).RootElement.GetProperty("availability").GetProperty("windows")
+        return [.. JsonElement.Parse(text).GetProperty("availability").GetProperty("windows")
             .EnumerateArray()];
     }
 }

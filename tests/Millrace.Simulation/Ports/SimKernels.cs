@@ -51,7 +51,9 @@ internal sealed class SimKernels(
                 checker.RecordCrash(image, process);
                 return CreateCrashResult(KernelTerminationCause.Signal, SignalSegfault);
             case SimImageKind.Spins or SimImageKind.Hangs:
+#pragma warning disable CA2027 // The timer is virtual, and ends with the simulation.
                 if (await Task.WhenAny(stopped, Task.Delay(HangsFor, process.Time)) == stopped)
+#pragma warning restore CA2027
                     return CreateCrashResult(KernelTerminationCause.Retired);
                 checker.RecordCrash(image, process);
                 return CreateCrashResult(image.Kind == SimImageKind.Spins

@@ -80,7 +80,9 @@ internal sealed class SimManagement
     {
         RecordReader(reader);
         if (after >= _forgottenBelow && after >= Revision)
+#pragma warning disable CA2027 // The timer is virtual, and ends with the simulation.
             await Task.WhenAny(_changed.Task, Task.Delay(wait, Process.Time));
+#pragma warning restore CA2027
         RecordReader(reader);
         if (after < _forgottenBelow || after > Revision)
             return CreatePage(reader, [], Math.Min(after, Revision)) with { NeedsSnapshot = true };

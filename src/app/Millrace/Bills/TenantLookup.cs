@@ -48,7 +48,8 @@ internal static class TenantLookup
 
         // The server's own tenant and the tenants of --open or of a plan file have usage, but are not in the database.
         await Console.Error.WriteLineAsync(
-            $"millrace: The management database has no tenant '{tenant}'. The text is used as a tenant ID.");
+            $"millrace: The management database has no tenant '{tenant}'. The text is used as a tenant ID.",
+            cancellationToken);
         return tenant;
     }
 }

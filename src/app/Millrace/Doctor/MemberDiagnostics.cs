@@ -32,8 +32,8 @@ internal sealed class MemberDiagnostics : IDisposable
         {
             using var ready = await _client.GetAsync(new Uri(address, "/health/ready"), cancellationToken);
             var reason = (await ready.Content.ReadAsStringAsync(cancellationToken)).Trim();
-            var service = JsonDocument.Parse(
-                await _client.GetStringAsync(new Uri(address, "/v1/service"), cancellationToken)).RootElement;
+            var service = JsonElement.Parse(
+                await _client.GetStringAsync(new Uri(address, "/v1/service"), cancellationToken));
             var seen = $"{service.GetProperty("role")} {service.GetProperty("version")}";
             if (!ready.IsSuccessStatusCode) return Finding.Error(part, $"{seen} is not ready: {reason}");
             if (GetError(service) is { } error) return Finding.Error(part, $"{seen} {error}");

@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Convert;
-using Millrace.Primitives.Files;
 
 namespace Millrace.StoredOriginals;
 

@@ -35,6 +35,6 @@ internal sealed class TenantUrlClient(AdminClient client, string tenant, Cancell
 
         // A newer server can add fields, which the API's own strict format would reject.
         var lenient = new JsonSerializerOptions(type.Options) { UnmappedMemberHandling = default };
-        return response.Deserialize((JsonTypeInfo<T>)lenient.GetTypeInfo(typeof(T)))!;
+        return response.Deserialize(lenient.GetTypeInfo<T>())!;
     }
 }

@@ -11,6 +11,7 @@ internal sealed class S3ExpirationGuard(Func<Task<string?>> findRule, TimeProvid
 
     private readonly Lock _lock = new();
     private Task<Verdict>? _reading;
+    private volatile Verdict? _known;
 
     /// <exception cref="ObjectStoreException">There is such a rule, or the store has never responded.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
@@ -24,7 +25,7 @@ internal sealed class S3ExpirationGuard(Func<Task<string?>> findRule, TimeProvid
         lock (_lock)
         {
             if (_reading is { IsCompleted: false }) return _reading;
-            var known = _reading is { IsCompletedSuccessfully: true } ? _reading.Result : null;
+            var known = _known;
             var ageMax = known?.Rule is null ? AcceptanceAgeMax : RejectionAgeMax;
             if (known is not null && time.GetElapsedTime(known.ReadAt) < ageMax) return _reading!;
             return _reading = ReadAsync(known);
@@ -35,12 +36,12 @@ internal sealed class S3ExpirationGuard(Func<Task<string?>> findRule, TimeProvid
     {
         try
         {
-            return new(await findRule(), time.GetTimestamp());
+            return _known = new(await findRule(), time.GetTimestamp());
         }
         catch (ObjectStoreException exception) when (known is not null || exception.Fault == ObjectStoreFault.Refused)
         {
             // A bucket policy need not permit reading the rules, which 'doctor' reports.
-            return new(known?.Rule, time.GetTimestamp());
+            return _known = new(known?.Rule, time.GetTimestamp());
         }
     }
 

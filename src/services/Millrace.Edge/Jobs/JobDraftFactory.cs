@@ -59,7 +59,7 @@ internal sealed class JobDraftFactory(
             // The query of a URL can contain a credential.
             SourceName = NamedSourceAccess.IsUrl(requested.Source) ? requested.Source!.Split('?')[0] : requested.Source,
             Watermark = GetWatermark(upload),
-            WatermarkPaths = OriginalPath.FromSource(requested.WatermarkSource ?? "") is { } path ? [path] : [],
+            WatermarkPaths = GetWatermarkPaths(requested),
             Transforms = transforms,
             TransformsWithoutFocalPoint = withoutFocalPoint,
             Webhook = requested.Webhook,
@@ -90,6 +90,9 @@ internal sealed class JobDraftFactory(
         };
         return poison.GetVerdict(order) == PoisonVerdict.Quarantined;
     }
+
+    private static string[] GetWatermarkPaths(JobRequest requested) =>
+        OriginalPath.FromSource(requested.WatermarkSource ?? "") is { } path ? [path] : [];
 
     private static DraftImage? GetWatermark(Upload upload) => upload.WatermarkHash is { } hash
         ? new DraftImage(upload.Watermark, Hex(hash), HeaderProbe.Read(upload.Watermark.Span).Value!)

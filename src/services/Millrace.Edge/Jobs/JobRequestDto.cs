@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Millrace.Core.Jobs;
 using Millrace.Core.Originals;
 using Millrace.Edge.Api.Requests;
@@ -50,7 +49,7 @@ internal sealed record JobRequestDto(
     /// <param name="presets">The presets that a transform can name.</param>
     public static Result<JobRequest, Problem> Parse(byte[] text, IReadOnlyDictionary<string, string> presets)
     {
-        var body = Reader.Parse(text, (JsonTypeInfo<JobRequestDto>)Options.GetTypeInfo(typeof(JobRequestDto)));
+        var body = Reader.Parse(text, Options.GetTypeInfo<JobRequestDto>());
         if (!body.IsSuccess) return body.Error;
         return body.Value.CheckFields() ?? body.Value.ToRequest(presets);
     }

@@ -110,8 +110,8 @@ public sealed class DescriptionTests
         _ => [],
     };
 
-    private static async Task<JsonElement> DocumentAsync(EdgeServer server) => JsonDocument.Parse(
-        await server.Client.GetStringAsync("/openapi/v1.json", TestContext.Current.CancellationToken)).RootElement;
+    private static async Task<JsonElement> DocumentAsync(EdgeServer server) => JsonElement.Parse(
+        await server.Client.GetStringAsync("/openapi/v1.json", TestContext.Current.CancellationToken));
 
     private static JsonElement Convert(JsonElement document) =>
         document.GetProperty("paths").GetProperty(EdgeServer.ConvertPath).GetProperty("post");

@@ -116,13 +116,13 @@ public sealed class ResponseCountingTests
         var token = TestContext.Current.CancellationToken;
 
         var answer = await server.Client.GetStringAsync(ServiceDefinition.Path, token);
-        var document = JsonDocument.Parse(await server.Client.GetStringAsync("/openapi/v1.json", token)).RootElement;
+        var document = JsonElement.Parse(await server.Client.GetStringAsync("/openapi/v1.json", token));
 
         var described = document.GetProperty("paths").GetProperty(ServiceDefinition.Path).GetProperty("get")
             .GetProperty("responses").GetProperty("200").GetProperty("content")
             .GetProperty("application/json").GetProperty("schema").GetProperty("properties");
         Assert.All(
-            JsonDocument.Parse(answer).RootElement.EnumerateObject(),
+            JsonElement.Parse(answer).EnumerateObject(),
             member => Assert.True(described.TryGetProperty(member.Name, out _), member.Name),
             throwIfEmpty: true);
     }
@@ -138,7 +138,7 @@ public sealed class ResponseCountingTests
         {
             var text = await server.Client.GetStringAsync(
                 ServiceDefinition.Path, TestContext.Current.CancellationToken);
-            var windows = JsonDocument.Parse(text).RootElement.GetProperty("availability").GetProperty("windows")
+            var windows = JsonElement.Parse(text).GetProperty("availability").GetProperty("windows")
                 .EnumerateArray().Select(Read).Distinct().ToList();
             var counts = windows[0];
             var isAll = windows.Count == 1 && counts.Good + counts.Bad + counts.Shed + counts.Unheard >= answers;

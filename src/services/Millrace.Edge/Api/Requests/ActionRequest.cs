@@ -23,7 +23,7 @@ internal abstract record ActionRequest
     public static Result<T, Problem> Parse<T>(byte[] text)
         where T : ActionRequest
     {
-        var type = (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+        var type = Options.GetTypeInfo<T>();
         var normalized = Normalize(text, type);
         if (!normalized.IsSuccess) return normalized.Error;
         var request = JsonBody.Reader.Parse(normalized.Value, type);

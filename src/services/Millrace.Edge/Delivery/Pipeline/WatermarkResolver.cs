@@ -114,7 +114,8 @@ internal sealed class WatermarkResolver(
                 sources, source, limits with { BytesMax = Math.Min(WatermarkOptions.BytesMax, limits.BytesMax) },
                 read => read with { Known = old?.Version ?? SourceVersion.None },
                 CancellationToken.None);
-            var outcome = ToOutcome(download.Result, old, source.Original?.Stored.Path);
+            var outcome = ToOutcome(download.Result, old);
+            if (outcome.IsSuccess) outcome = outcome.Value with { Path = source.Original?.Stored.Path };
             if (outcome.IsSuccess) cache.Watermarks.Set(key, outcome.Value, lease);
             else cache.Watermarks.Remove(key);
             return outcome;
@@ -126,12 +127,10 @@ internal sealed class WatermarkResolver(
         }
     }
 
-    private Result<CachedWatermark, Problem> ToOutcome(
-        SourceFetchResult result, CachedWatermark? old, string? path) => result switch
+    private Result<CachedWatermark, Problem> ToOutcome(SourceFetchResult result, CachedWatermark? old) => result switch
     {
         SourceFetchResult.Fetched fetched => new CachedWatermark(
-            fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp())
-        { Path = path },
+            fetched.Upload.Source.ToArray(), fetched.Upload.SourceHash, fetched.Version, time.GetTimestamp()),
         SourceFetchResult.NotModified same => old! with { Version = same.Version, CheckedAt = time.GetTimestamp() },
         SourceFetchResult.Failed { Kind: SourceFailure.Unavailable }
             when old is not null
