@@ -15,6 +15,7 @@ internal static partial class HistoryRules
         "RegionSecrets.cs", "TransferHistory.cs", "TrashIndex.cs", "TrashState.cs", "TrashedOriginal.cs",
         "UpdateGuard.cs", "WebhookDelivery.cs",
         "OpenOriginals.cs", "OpenOriginalsMigration.cs", "OpenOriginalsTests.cs", "TenantExtras.cs",
+        "Takeover.cs", "TakeoverTests.cs", "WatermarkTags.cs",
     ];
 
     /// <summary>Finds every line that names a release, unless the file reads a stored format.</summary>

@@ -22,7 +22,7 @@ public sealed class ErasureProtocolTests
         Assert.Equal("400 bad-parameter", (await server.AskAsync(cursor: ofOther)).Outcome);
         Assert.Equal("400 bad-parameter", (await server.AskAsync("other/", ofOther, dryRun: true)).Outcome);
 
-        // An edge of release 0.7 would take a job's ID as a position, and skip the originals.
+        // An edge that has not been upgraded would take a job's ID as a position, and skip the originals.
         Assert.Null(JobKeys.ParseId(ofOther));
         Assert.Equal(200, (await server.ViewAsync(Seller + "a.png")).Status);
     }

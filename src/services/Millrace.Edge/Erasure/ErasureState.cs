@@ -31,7 +31,7 @@ internal sealed class ErasureState
 {
     public required ErasureId Id { get; init; }
 
-    /// <summary>The path or folder. Null for a job, for a journal of release 0.7, and after the end.</summary>
+    /// <summary>The path or folder. Null for a job, for a journal that was taken over, and after the end.</summary>
     public string? Selected { get; set; }
 
     public bool IsDryRun { get; init; }

@@ -4,7 +4,7 @@ using Millrace.Edge.Tasks;
 namespace Millrace.Edge.Erasure;
 
 /// <summary>
-/// An empty object that shows since when all edges use the task list, and the journals of release 0.7 have tasks.
+/// An empty object that shows since when all edges use the task list, and every journal has a task.
 /// Methods throw <see cref="ObjectStoreException"/> if the store fails.
 /// </summary>
 internal sealed class UpgradeMark(IObjectStore store)

@@ -66,7 +66,8 @@ public sealed partial class KeysView
 
     private async Task RevokeAsync(KeyForm key)
     {
-        var text = $"Requests with {key.Name} will fail within seconds. This cannot be undone."
+        var text = $"Requests with {key.Name} will fail within seconds on every edge that reaches management."
+            + " This cannot be undone."
             + (IsInUse(key) ? " You are signed in with this key, so you will be signed out." : "");
         if (!await ConfirmAsync("Revoke this key?", text, "Revoke")) return;
         var path = $"{TenantPath}/keys/{key.Id}";
