@@ -3,7 +3,6 @@ using System.Text;
 using Microsoft.EntityFrameworkCore;
 using Millrace.Core.Identity;
 using Millrace.Management.Audit;
-using Millrace.Management.Tenants;
 
 namespace Millrace.Management.Tests;
 
