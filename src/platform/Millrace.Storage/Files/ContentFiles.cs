@@ -91,8 +91,8 @@ internal sealed class ContentFiles : IDisposable
     public SafeFileHandle? Open(string id)
     {
         var file = Posix.Open(GetDirectory(id), id, Posix.ReadFile, 0);
-        if (!file.IsInvalid) return file;
-        return IsNoEntry ? null : throw DiskFailure.FromLastError($"open '{GetPath(id)}'");
+        if (!file.IsInvalid && Posix.TrySetBlocking(file)) return file;
+        using (file) return IsNoEntry ? null : throw DiskFailure.FromLastError($"open '{GetPath(id)}'");
     }
 
     /// <summary>Deletes a file if it exists.</summary>

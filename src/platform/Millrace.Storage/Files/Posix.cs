@@ -29,6 +29,7 @@ internal static partial class Posix
     private const int LockNoWait = 4;
     private const int CloseOnExec = 0x80000;
     private const int NonBlocking = 0x800;
+    private const int SetStatusFlags = 4;
     private const int WriteOnly = 1;
     private const int Create = 0x40;
     private const int Exclusive = 0x80;
@@ -49,6 +50,9 @@ internal static partial class Posix
     /// <summary>Flags for creating a file that must not already exist.</summary>
     public static int NewFile => WriteOnly | Create | Exclusive | NoFollow | CloseOnExec;
 
+    /// <summary>Clears O_NONBLOCK, with which <see cref="RandomAccess"/> ignores offsets. Returns success.</summary>
+    public static bool TrySetBlocking(SafeFileHandle file) => Control(file, SetStatusFlags, 0) == 0;
+
     [LibraryImport("libc", EntryPoint = "openat", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     public static partial SafeFileHandle Open(SafeFileHandle folder, string name, int flags, uint mode);
 
@@ -67,4 +71,7 @@ internal static partial class Posix
     /// </summary>
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
     public static partial int Lock(SafeFileHandle file, int kind);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(SafeFileHandle file, int command, int argument);
 }
