@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Millrace.Imaging.Dialects;
 
 /// <summary>
@@ -6,6 +8,14 @@ namespace Millrace.Imaging.Dialects;
 /// </summary>
 public sealed record DialectSettings
 {
+    public DialectSettings()
+    {
+    }
+
+    /// <summary>For JSON. The identity feed omits false values, so an absent field must not get the default.</summary>
+    [JsonConstructor]
+    public DialectSettings(bool respectOrientation) => RespectOrientation = respectOrientation;
+
     /// <summary>
     /// Name of the dialect: <c>imgproxy</c>, <c>thumbor</c>, <c>cloudflare</c>, <c>nextjs</c>, <c>imagesharp</c> or
     /// <c>imgix</c>. Required.
