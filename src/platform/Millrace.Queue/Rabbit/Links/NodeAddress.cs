@@ -73,7 +73,7 @@ internal sealed class NodeAddress(Uri node, RabbitQueueOptions options)
             if (cause is RabbitMQ.Client.Exceptions.PossibleAuthenticationFailureException)
                 return "the node rejected the user name or password";
             if (cause is System.Security.Authentication.AuthenticationException)
-                return $"the TLS handshake failed: {cause.Message}";
+                return $"the TLS handshake failed: {cause.GetBaseException().Message}";
             if (cause is CryptographicException) return $"a certificate file cannot be read: {cause.Message}";
             if (cause is OperationCanceledException or TimeoutException) return "the node did not respond in time";
             if (cause.InnerException is null && cause is not AggregateException) return cause.Message;
