@@ -85,12 +85,12 @@ public sealed class TestScriptsTests : IDisposable
     [Fact]
     public async Task Run_WithOldNode_NamesTheRequiredVersionBeforeAnyWork()
     {
-        _folder.Write("bin/node", "#!/bin/sh\necho v18.19.0\n");
+        _folder.Write("bin/node", "#!/bin/sh\necho v24.11.0\n");
 
         var (exitCode, output) = await _folder.RunAsync("./dev", "test", "e2e");
 
         Assert.Equal(2, exitCode);
-        Assert.Matches(@"^dev: .*Node\.js 20\.19", output);
+        Assert.Matches(@"^dev: .*Node\.js 26", output);
     }
 
     [Fact]

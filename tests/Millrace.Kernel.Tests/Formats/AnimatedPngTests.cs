@@ -51,7 +51,7 @@ public sealed class AnimatedPngTests(Kernels kernels)
 
         var shown = format == "png" ? (await kernels.ConvertAsync(result.Bytes, "format=gif")).Bytes : result.Bytes;
         using var frames = new MagickImageCollection(shown);
-        Assert.Equal([10u, 20u, 30u], frames.Select(frame => frame.AnimationDelay));
+        Assert.Equal([100, 200, 300], frames.Select(one => one.AnimationDelay * 1000.0 / one.AnimationTicksPerSecond));
         Assert.Equal(Colors, Raster.Frames(shown).Select(frame => frame[2, 2]), (a, b) => ColorAssert.IsNear(a, b, 8));
     }
 

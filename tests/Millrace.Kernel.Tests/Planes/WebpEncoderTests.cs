@@ -129,8 +129,8 @@ public sealed class WebpEncoderTests(Kernels kernels)
 
         Assert.Equal(isMoving, found.Route.EncodesPlanes);
         using var result = new MagickImageCollection(found.Bytes);
-        Assert.Equal(
-            [(5u, 4u), (6u, 4u), (7u, 4u)], result.Select(one => (one.AnimationDelay, one.AnimationIterations)));
+        Assert.Equal([50, 60, 70], result.Select(one => one.AnimationDelay * 1000.0 / one.AnimationTicksPerSecond));
+        Assert.All(result, one => Assert.Equal(4u, one.AnimationIterations));
         foreach (var (expected, frame) in Raster.Frames(gif).Zip(Raster.Frames(found.Bytes)))
             ImageComparison.AssertMatches(expected, frame, Tolerance.Lossy);
     }
