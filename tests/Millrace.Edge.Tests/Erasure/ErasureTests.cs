@@ -114,6 +114,52 @@ public sealed class ErasureTests
         Assert.Equal(403, (await upload.PatchAsync(500, image[500..])).Status);
     }
 
+    [Fact]
+    public async Task Erase_RemovesTheTemporaryUploadsOfTheSameFile()
+    {
+        await using var server = await OriginalsServer.StartAsync();
+        await server.PutAsync("sellers/4/a.png", 1);
+        foreach (var width in (int[])[1, 2])
+        {
+            var upload = new ByteArrayContent(FakeImages.Png(width, bytes: 200));
+            Assert.Equal(201, (await server.SendAsync("POST", "/v1/uploads", upload)).Status);
+        }
+
+        var counted = await server.EraseAsync(dryRun: true);
+        Assert.Equal(2, server.FindImages(1).Count());
+        var erased = await server.EraseAsync();
+
+        Assert.Equal((1, 1), (counted.GetProperty("uploads").GetInt32(), erased.GetProperty("uploads").GetInt32()));
+        Assert.Empty(server.FindImages(1));
+        Assert.Single(server.FindImages(2));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Erase_DuringAnUploadOrCopyWithAKey_RejectsIt(bool isCopy)
+    {
+        await using var server = await OriginalsServer.StartAsync();
+        await server.PutAsync("card.png", 2);
+        server.Store.OnPut = async key =>
+        {
+            if (!$"{key}".StartsWith(OriginalKeys.Changes, StringComparison.Ordinal)) return;
+            server.Store.OnPut = null;
+            await server.EraseAsync();
+        };
+
+        Assert.Equal("409 path-erased", (await StoreAsync()).Outcome);
+        Assert.Equal(404, (await server.ViewAsync("sellers/4/a.png")).Status);
+        Assert.Equal(201, (await StoreAsync()).Status);
+
+        Task<ImageReply> StoreAsync() => isCopy
+            ? server.SendAsync(
+                "POST", "/v1/originals:copy",
+                JsonContent.Create(new { source = "original:///card.png", path = "sellers/4/a.png" }))
+            : server.SendAsync(
+                "PUT", "/v1/originals/sellers/4/a.png", new ByteArrayContent(FakeImages.Png(1, bytes: 200)));
+    }
+
     // Before its announcement, an upload notices the erasure. Afterward, the erasure notices the upload.
     [Theory]
     [InlineData(OriginalKeys.Changes, 200, 403)]

@@ -8,7 +8,7 @@ internal sealed record ErasureDto(
     [property: Description("The number of erased entries of the trash.")] int TrashEntries,
     [property: Description("The number of erased jobs, with their webhook deliveries.")] int Jobs,
     [property: Description("The number of erased events of uploads.")] int Events,
-    [property: Description("The number of erased unfinished uploads.")] int Uploads,
+    [property: Description("The number of erased unfinished and temporary uploads.")] int Uploads,
     [property: Description("Whether the erasure is complete. Until then, all counts are 0.")] bool Complete)
 {
     public static ErasureDto Nothing { get; } = new(0, 0, 0, 0, 0, false);

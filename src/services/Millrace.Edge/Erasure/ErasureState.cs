@@ -13,7 +13,7 @@ internal enum ErasureStage
     /// <summary>Removing the originals, their trash, their cached results and their unfinished uploads.</summary>
     Files = 1,
 
-    /// <summary>Searching the tenant's events and jobs.</summary>
+    /// <summary>Searching the tenant's events, temporary uploads and jobs.</summary>
     Search = 2,
 
     /// <summary>Waiting for jobs that a worker has started.</summary>
@@ -91,6 +91,12 @@ internal sealed class ErasureState
             if (isRunning) Jobs.Add(job!.Value);
             Counts = job is null ? Counts with { Events = Counts.Events + 1 } : Counts with { Jobs = Counts.Jobs + 1 };
         }
+    }
+
+    /// <summary>Counts a temporary upload. This method is thread-safe.</summary>
+    public void CountUpload()
+    {
+        lock (Jobs) Counts = Counts with { Uploads = Counts.Uploads + 1 };
     }
 
     public DurableTask ToTask() =>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Edge.Jobs;
@@ -8,8 +9,8 @@ using Millrace.Originals;
 namespace Millrace.Edge.Erasure;
 
 /// <summary>
-/// Does <see cref="ErasureStage.Search"/>. No index leads from a file to its events and jobs, so a pass reads all of
-/// the tenant's. The erasures that reach this stage during a pass share the next one.
+/// Does <see cref="ErasureStage.Search"/>. No index leads from a file to its events, jobs and temporary uploads, so a
+/// pass reads all of the tenant's. The erasures that reach this stage during a pass share the next one.
 /// </summary>
 internal sealed class SearchStage(
     IObjectStore store, OriginalLibraries libraries, UploadEventEraser events, JobFiles jobFiles, JobEraser jobs,
@@ -60,7 +61,8 @@ internal sealed class SearchStage(
     private async Task<(List<ObjectKey> Keys, string? Next)> ListPageAsync(ErasureRun run, string? position)
     {
         var jobsPrefix = JobKeys.GetJobsPrefix(run.Tenant);
-        string[] prefixes = [.. UploadEventEraser.GetPrefixes(run.Tenant), jobsPrefix];
+        string[] prefixes =
+            [.. UploadEventEraser.GetPrefixes(run.Tenant), JobKeys.GetUploadsPrefix(run.Tenant), jobsPrefix];
         position ??= prefixes[0];
         var index = Array.FindIndex(prefixes, prefix => position.StartsWith(prefix, StringComparison.Ordinal));
         ObjectKey? after = position == prefixes[index] ? null : ObjectKey.Parse(position);
@@ -93,8 +95,19 @@ internal sealed class SearchStage(
     private async Task<MentionedFiles?> ReadAsync(ErasureRun run, ObjectKey key)
     {
         if (JobObject.Parse(key) is { } job) return await jobFiles.ReadAsync(run.Tenant, job.Id, run.Canceled);
+        if (IsUpload(key)) return await HashUploadAsync(key, run.Canceled);
         return await events.ReadFileAsync(key, run.Canceled) is var (path, hash) ? new(path, hash, []) : null;
     }
+
+    private async Task<MentionedFiles?> HashUploadAsync(ObjectKey key, CancellationToken cancellationToken)
+    {
+        await using var upload = await store.GetAsync(key, null, cancellationToken);
+        if (upload is null) return null;
+        var hash = await SHA256.HashDataAsync(upload.Content, cancellationToken);
+        return new(null, Convert.ToHexStringLower(hash), []);
+    }
+
+    private static bool IsUpload(ObjectKey key) => key.ToString().StartsWith(JobKeys.Uploads, StringComparison.Ordinal);
 
     private async Task EraseAsync(ErasureRun run, Match match)
     {
@@ -103,12 +116,14 @@ internal sealed class SearchStage(
         var isRunning = false;
         if (erasures.Exists(erasure => !erasure.IsDryRun))
         {
-            if (job is null) await events.EraseAsync(run.Tenant, match.Key, run.Canceled);
+            if (IsUpload(match.Key)) await store.DeleteAsync(match.Key, run.Canceled);
+            else if (job is null) await events.EraseAsync(run.Tenant, match.Key, run.Canceled);
             else isRunning = !await jobs.TryEraseAsync(run.Tenant, job.Value, run.Canceled);
         }
-        foreach (var erasure in erasures) erasure.Count(job, isRunning && !erasure.IsDryRun);
+        if (IsUpload(match.Key)) erasures.ForEach(erasure => erasure.CountUpload());
+        else erasures.ForEach(erasure => erasure.Count(job, isRunning && !erasure.IsDryRun));
     }
 
-    /// <summary>An event or a job, and the erasures that it belongs to.</summary>
+    /// <summary>An event, a job or a temporary upload, and the erasures that it belongs to.</summary>
     private sealed record Match(ObjectKey Key, List<ErasureState> Erasures);
 }

@@ -63,7 +63,10 @@ internal static class OriginalOperations
             .. DescribeUploadHeaders(),
         ],
         Body = document => new() { Required = true, Description = UploadBody, Content = DescribeFile(document) },
-        Problems = [.. KeyProblems, OriginalProblems.BadPath, .. UploadProblems, .. CommonProblems],
+        Problems =
+        [
+            .. KeyProblems, OriginalProblems.BadPath, OriginalProblems.PathErased, .. UploadProblems, .. CommonProblems,
+        ],
     };
 
     public static Operation PutSigned => new("putSignedUpload", "Upload an original to a signed URL", Stored)

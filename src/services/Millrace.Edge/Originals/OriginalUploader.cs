@@ -33,6 +33,7 @@ internal sealed class OriginalUploader(
         if (!admission.IsSuccess) return admission.Error;
         using var admitted = admission.Value;
         using var digests = new BodyDigests(call.Http);
+        order = await AddErasureStampAsync(call, order);
         var reading = await body.ReadAsync(call.Context, media, admitted, order.BytesMax);
         if (!reading.IsSuccess) return reading.Error;
         using var upload = reading.Value;
@@ -46,6 +47,7 @@ internal sealed class OriginalUploader(
         var admission = gate.Enter(call.Caller, Lane.Bulk, HashedBuffer.InitialBytes, AdmissionGate.UnlimitedWait);
         if (!admission.IsSuccess) return admission.Error;
         using var admitted = admission.Value;
+        order = await AddErasureStampAsync(call, order);
         using var deadline = new RequestDeadline(convert.Value.BodyTimeout, time, call.RequestAborted, admitted.Shed);
         var reading = await sources.ReadAsync(call.Context, source, admitted, deadline);
         if (!reading.IsSuccess) return reading.Error;
@@ -78,7 +80,18 @@ internal sealed class OriginalUploader(
         var conditions = order.Conditions with { MayReplace = reason is null };
         var write = await writer.PutAsync(call, original, conditions, order.Claim);
         if (write.IsSuccess) await reporter.ReportAsync(call, order, write.Value.After!, notes.Value);
+        if (write.Error == OriginalResponse.PathErased && !order.IsSigned)
+            return Problem.Create(OriginalProblems.PathErased);
         return write.Error?.Kind == OriginalProblems.Undecodable ? Problem.Create(write.Error.Kind, reason!) : write;
+    }
+
+    // An erasure cannot see a file that is still being received, so the write must notice the erasure.
+    private async Task<UploadOrder> AddErasureStampAsync(ApiRequest call, UploadOrder order)
+    {
+        if (order.IsSigned) return order;
+        var marks = libraries.Select(call.Caller).ErasureMarks;
+        var stamp = await marks.ReadStampAsync(call.Tenant, order.Path, call.RequestAborted);
+        return order with { Conditions = order.Conditions with { ErasureStamp = stamp } };
     }
 
     private static Result<ImageHeader, Problem> Probe(Upload upload, ImageLimits limits, UploadRules rules)
@@ -121,6 +134,9 @@ internal sealed record UploadOrder(
 
     /// <summary>Whether the file is one of the tenant's originals, which needs no check.</summary>
     public bool IsCopyOfOriginal { get; init; }
+
+    /// <summary>Whether the order comes from an upload URL, whose erasure stamp is in the conditions.</summary>
+    public bool IsSigned { get; init; }
 
     public UploadFollowUp FollowUp { get; init; } = UploadFollowUp.None;
 

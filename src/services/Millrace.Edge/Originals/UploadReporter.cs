@@ -10,7 +10,7 @@ using Millrace.Originals;
 namespace Millrace.Edge.Originals;
 
 /// <summary>What an upload's follow-up needs to know from before the file's commit.</summary>
-internal sealed record UploadNotes(byte[]? Thumbhash, string ErasureStamp);
+internal sealed record UploadNotes(byte[]? Thumbhash);
 
 /// <summary>
 /// Makes the follow-up of an upload durable. This happens after the file's commit, so no event names a file that was
@@ -27,12 +27,10 @@ internal sealed class UploadReporter(
     public async Task<Result<UploadNotes, Problem>> BeginAsync(
         ApiRequest call, UploadOrder order, Upload upload, ImageHeader header)
     {
-        if (order.FollowUp.Webhook is null) return new UploadNotes(null, "");
+        if (order.FollowUp.Webhook is null) return new UploadNotes(Thumbhash: null);
         var metadata = await check.InspectAsync(call, upload, header);
         if (!metadata.IsSuccess) return metadata.Error;
-        var marks = libraries.Select(call.Caller).ErasureMarks;
-        return new UploadNotes(
-            metadata.Value.Thumbhash, await marks.ReadStampAsync(call.Tenant, order.Path, call.RequestAborted));
+        return new UploadNotes(metadata.Value.Thumbhash);
     }
 
     /// <summary>Call this after the file is stored. A client that disconnects does not cancel it.</summary>
@@ -42,7 +40,7 @@ internal sealed class UploadReporter(
         if (order.FollowUp.IsEmpty) return;
         var upload = new StoredUpload(
             order.EventId ?? CreateEventId(call, order, stored), call.Tenant, stored.Version,
-            OriginalResponse.ToDto(stored), notes.Thumbhash, order.FollowUp, notes.ErasureStamp);
+            OriginalResponse.ToDto(stored), notes.Thumbhash, order.FollowUp, order.Conditions.ErasureStamp!);
         if (order.FollowUp.Prepare.Count > 0) tasks.Start(await pending.AddAsync(upload, CancellationToken.None));
         else await publisher.PublishAsync(libraries.Select(call.Caller), upload, null, CancellationToken.None);
     }

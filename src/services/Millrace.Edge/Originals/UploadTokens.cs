@@ -31,6 +31,7 @@ internal sealed record UploadGrant(
         {
             FollowUp = FollowUp ?? UploadFollowUp.None,
             EventId = SingleUse,
+            IsSigned = true,
         };
     }
 }

@@ -34,6 +34,10 @@ internal static class OriginalProblems
         "The file does not meet the request's conditions",
         "Get the current ETag with a HEAD request before you retry. For a copy or a move, set overwrite.");
 
+    public static ProblemKind PathErased { get; } = new(409, "path-erased",
+        "The path was erased during the request, so the file was not stored",
+        "Send the file again only if the erasure was not meant to include it.");
+
     public static ProblemKind DigestMismatch { get; } = new(400, "digest-mismatch",
         "The body does not match its Content-Digest or Content-MD5 header",
         "Compute the digest of the whole request body, encode it in Base64, and send the file again.");
@@ -71,7 +75,7 @@ internal static class OriginalProblems
     [
         BadPath, DigestMismatch, UploadUrlInvalid, UploadUrlExpired, UploadUrlUsed, StorageLimitExceeded, NotFound,
         NotInTrash, PreconditionFailed, FormatNotAllowed, Undecodable, ReplacingTooFast, Corrupt, TrashLimitExceeded,
-        Archived, StoreDamaged, WouldExpire, .. TusProblems.All,
+        Archived, StoreDamaged, WouldExpire, PathErased, .. TusProblems.All,
     ];
 
     /// <summary>Returns the error for a store failure that no retry can fix, or null for any other failure.</summary>
