@@ -66,6 +66,17 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
     }
 
     [Fact]
+    public async Task DialectsPut_ThatRequiresSignaturesOfADialectWithoutAny_IsRejected()
+    {
+        await CreateTenantAsync("Unsigned");
+
+        var run = await server.TryRunAsync("dialects put Unsigned nextjs --allow-unsigned false");
+
+        Assert.Equal(2, run.Code);
+        Assert.Contains("nextjs has no signatures", run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task TenantsErase_NeedsConfirmationAndThenFreesTheHostName()
     {
         var tenant = await CreateTenantAsync("Leaving");

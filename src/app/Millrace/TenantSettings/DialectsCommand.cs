@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Millrace.Admin;
 using Millrace.Connections;
+using Millrace.Hosting;
 using Millrace.Urls.Mounting;
 using static Millrace.Admin.AdminCommand;
 
@@ -70,6 +71,7 @@ internal static class DialectsCommand
 
     private static async Task<int> PutAsync(AdminCall call)
     {
+        RejectRequiredSignatures(SetFields([], Fields, call.Parsed));
         var (setting, tag) = await call.Client.GetVersionAsync(call.Path, call.Cancel);
         var (list, names) = (setting[Field]!.AsArray(), Array.ConvertAll(Fields, field => field.Field));
         var index = list.Select(Identify).ToList().IndexOf(Identify(SetFields([], Identity, call.Parsed)));
@@ -81,6 +83,15 @@ internal static class DialectsCommand
         list[index] = SetFields(call.KeepFields(list[index], names), Fields, call.Parsed);
         var stored = await call.Client.PutAsync(call.Path, setting, tag, call.Cancel);
         return call.Client.Print(stored, each => JsonOutput.WriteFields(each[Field]![index]!, names));
+    }
+
+    // Management cannot tell this request from an entry that has the default.
+    private static void RejectRequiredSignatures(JsonObject given)
+    {
+        if ((bool?)given["allowUnsigned"] != false) return;
+        if (UrlDialects.Find($"{given["name"]}") is not { HasSignatures: false } dialect) return;
+        throw new UsageException(
+            $"--allow-unsigned: {dialect.Name} has no signatures. Restrict it with --sources and --sizes instead.");
     }
 
     private static void Remove(JsonObject setting, ParseResult parsed)
