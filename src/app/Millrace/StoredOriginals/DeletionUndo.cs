@@ -1,5 +1,6 @@
 using System.Net;
 using Millrace.Client;
+using Millrace.Convert;
 using Millrace.Core.Originals;
 
 namespace Millrace.StoredOriginals;
@@ -83,7 +84,8 @@ internal sealed class DeletionUndo(OriginalsConnection call, string prefix)
 
         // After a rename has been undone, a file at the path is a later upload.
         var option = replaced > 0 && Preparation.Count == 0 ? " --overwrite" : "";
-        return $"{loss}To restore {entries.Count} originals{note}, run this before {deadline}:\n{command}{option}";
+        var originals = Report.Count(entries.Count, "original");
+        return $"{loss}To restore {originals}{note}, run this before {deadline}:\n{command}{option}";
     }
 
     private string FormatCommand(string selected, DateTimeOffset since, DateTimeOffset? until)

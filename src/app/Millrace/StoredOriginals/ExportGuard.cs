@@ -66,16 +66,19 @@ internal sealed class ExportGuard(OriginalsConnection call, string root, ExportR
         if (!_copies.IsEmpty)
         {
             Console.Error.WriteLine(
-                $"Moved {_copies.Count} files that the server no longer has to '{_copyDirectory}'. If a backup was "
-                + "restored since the last export, they may be the only copies. Otherwise, delete them.");
+                $"Moved {Count(_copies.Count)} that the server no longer has to '{_copyDirectory}'. If "
+                + "a backup was restored since the last export, there may be no other copy. Otherwise, delete the "
+                + "directory.");
         }
         if (_kept.IsEmpty) return result;
         foreach (var file in _kept.Keys.Order(StringComparer.Ordinal)) Console.Error.WriteLine($"Kept {file}");
         return ServerConnection.Reject(
-            $"Kept {_kept.Count} files that the server does not have. They were edited or added here, or the server "
-            + $"was restored from an older backup. Import or move them, or add {Force.Name} to replace or delete them "
-            + "permanently.");
+            $"Kept {Count(_kept.Count)} that the server does not have. Such files were edited or added "
+            + "here, or the server was restored from an older backup. Import or move them, or add "
+            + $"{Force.Name} to replace or delete them permanently.");
     }
+
+    private static string Count(int files) => Convert.Report.Count(files, "file");
 
     private async Task<Verdict> JudgeAsync(string file, CancellationToken cancel)
     {
