@@ -111,9 +111,11 @@ public sealed class OriginalLibrary
     public async Task<string?> FindDamageAsync(
         string tenant, TrashedOriginal entry, CancellationToken cancellationToken)
     {
-        if (await FindReadFailureAsync(tenant, entry.Original, cancellationToken) is not { } failure) return null;
+        if (await FindReadFailureAsync(tenant, entry.Original, cancellationToken) is null) return null;
         var current = await Trash.ListAsync(tenant, new() { Id = entry.Id }, cancellationToken);
-        return current.Entries.Count > 0 ? failure : null;
+        return current.Entries.Count > 0
+            ? "The file is missing or does not match its hash. Restore a backup, or delete the entry."
+            : null;
     }
 
     /// <summary>Returns whether the file of an original exists and has the right size, without reading it.</summary>

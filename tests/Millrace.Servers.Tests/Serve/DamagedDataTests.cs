@@ -1,8 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Options;
 using Millrace.Core.Objects;
 using Millrace.Originals;
+using Millrace.Sqlite;
 using Millrace.Storage.Files;
 using Millrace.Testing;
 using static Millrace.Servers.Tests.Serve.DataDirectories;
@@ -99,6 +101,49 @@ public sealed class DamagedDataTests : IDisposable
         Assert.Contains("management.seal", await _all.RunAsync(2, "backup", "data"));
         File.Delete(_all["data/management/management.seal"]);
         Assert.Contains("management.seal", await _all.RunAsync(2, "backup", "data"));
+    }
+
+    [Theory]
+    [InlineData("ledger/ledger.db", "truncate --size 0")]
+    [InlineData("queue/queue.db", "rm")]
+    public async Task Backup_OfAnEmptiedOrDeletedDatabase_IsRejected(string name, string command)
+    {
+        await _all.UploadAsync("data", "holiday");
+        await CreateDatabaseAsync(name);
+        await _all.RunAsync(0, "backup", "data");
+
+        await _all.ShellAsync($"rm -f data/{name}-* && {command} data/{name}");
+
+        Assert.Contains($"{name}' is missing or empty", await _all.RunAsync(2, "backup", "data"));
+    }
+
+    [Theory]
+    [InlineData("truncate --size 0 data/management/management.db")]
+    [InlineData("dd if=/dev/zero of=data/management/management.db bs=4096 seek=1 count=1 conv=notrunc")]
+    public async Task Scan_OfADamagedManagementDatabase_Fails(string command)
+    {
+        await _all.UploadAsync("data", "holiday");
+        await CreateDatabaseAsync("management/management.db");
+        await _all.RunInAsync(0, "data", "doctor", "--scan");
+
+        await _all.ShellAsync(command);
+
+        Assert.Matches("BAD .*management.db' is damaged", await _all.RunInAsync(1, "data", "doctor", "--scan"));
+    }
+
+    [Fact]
+    public async Task Backup_WithADamagedCopyOfAJobsFile_CopiesItAgain()
+    {
+        await _all.UploadAsync("data", "holiday");
+        var (key, content) = (ObjectKey.Parse("jobs/open/example"), GetImage("source"));
+        using (var store = OpenStore("data")) await store.PutAsync(key, content, PutMode.Create, Cancel);
+        await _all.RunAsync(0, "backup", "data");
+        Flip(_all.Find("backup", "source").Single(), 0);
+
+        await _all.RunAsync(0, "backup", "data");
+
+        await _all.RunAsync(0, "restore", "restored");
+        Assert.Single(_all.Find("restored", "source"));
     }
 
     [Fact]
@@ -225,6 +270,14 @@ public sealed class DamagedDataTests : IDisposable
         });
         await _all.RunAsync(0, "backup", "data");
         await _all.ShellAsync("mkdir intact && cp -a data backup intact");
+    }
+
+    private async Task CreateDatabaseAsync(string name)
+    {
+        await _all.ShellAsync($"mkdir -p data/{Path.GetDirectoryName(name)}");
+        await using var database = SqliteConnections.Open(
+            _all[$"data/{name}"], SqliteOpenMode.ReadWriteCreate, TimeSpan.Zero);
+        database.Execute("CREATE TABLE example (id); INSERT INTO example VALUES (1)");
     }
 
     private FileObjectStore OpenStore(string data) => new(

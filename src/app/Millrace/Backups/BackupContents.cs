@@ -30,6 +30,13 @@ internal sealed class BackupContents(string data, string backup, Dictionary<stri
         _attempts[name] = file is not null;
     }
 
+    /// <summary>Copies a file again if the server's still has the recorded hash and the backup's does not.</summary>
+    public void Repair(string name)
+    {
+        if (_attempts.ContainsKey(name) || FindHash(name) is not { } recorded) return;
+        if (TryHash(() => TryOpen(Path.Combine(backup, name))) != recorded && HashLive(name) == recorded) Copy(name);
+    }
+
     /// <summary>Returns the hash of the server's file, or null if it is missing or unreadable.</summary>
     public string? HashLive(string name) =>
         _attempts.GetValueOrDefault(name) ? _hashes[name] : TryHash(() => OpenLive(name));

@@ -37,6 +37,10 @@ internal static class BackupDatabases
         return connection;
     }
 
+    /// <summary>SQLite accepts an emptied file as an intact database without tables.</summary>
+    public static bool HasTables(SqliteConnection connection) =>
+        connection.QueryInt64("SELECT count(*) FROM sqlite_master") > 0;
+
     public static bool IsReadOnly(SqliteConnection connection) =>
         SQLitePCL.raw.sqlite3_db_readonly(connection.Handle, "main") == 1;
 

@@ -168,9 +168,11 @@ internal sealed class BackupWriter(string data, string backup, CancellationToken
         });
 
     // Returns a message for each lost file of a job or of billing. The verifier reports originals and the trash.
-    private static List<string> AddContents(BackupContents contents, string database, Dictionary<string, string> hashes)
+    private List<string> AddContents(BackupContents contents, string database, Dictionary<string, string> hashes)
     {
         using var rows = ObjectRows.OpenSaved(database);
+        const string others = "SELECT file FROM objects WHERE file IS NOT NULL AND key NOT GLOB 'originals/*'";
+        if (!IsQuick) rows.Select(others).ForEach(file => contents.Repair(GetContentName(file)));
         List<string> lost = [];
         foreach (var name in rows.ListContents())
         {

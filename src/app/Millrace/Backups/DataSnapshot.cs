@@ -19,10 +19,6 @@ internal sealed class DataSnapshot(string data) : IDisposable
     // The parts of unfinished uploads are omitted, because they disappear too quickly for a backup ever to catch up.
     private const string IsPart = $"key GLOB '{UploadParts.Prefix}*'";
 
-    // The busiest database comes first, so that no lock is held during the longest wait.
-    private static readonly string[] DatabaseNames =
-        [Objects, "queue/queue.db", "queue/poison.db", "ledger/ledger.db", Management];
-
     private static readonly string[] FileNames =
     [
         "millrace.json", Secret, "first.key", Seal, DataBuckets.StoreName, DataBuckets.OriginalsName,
@@ -30,6 +26,10 @@ internal sealed class DataSnapshot(string data) : IDisposable
 
     private readonly Dictionary<string, SqliteConnection> _databases = [];
     private readonly Dictionary<string, byte[]> _files = [];
+
+    /// <summary>The busiest database comes first, so that no lock is held during the longest wait.</summary>
+    public static IReadOnlyList<string> DatabaseNames { get; } =
+        [Objects, "queue/queue.db", "queue/poison.db", "ledger/ledger.db", Management];
 
     /// <summary>Returns whether a data directory has a local store. A server with a bucket needs none.</summary>
     public static bool HasStore(string data) => File.Exists(Path.Combine(data, Objects));

@@ -35,6 +35,8 @@ internal sealed class UpdateGuard(
         }
         if (FindLostTenant() is { } tenant)
             throw CreateRejection($"'{data}' has an older database, which lacks the backup's tenant {tenant}.");
+        if (DataSnapshot.DatabaseNames.FirstOrDefault(IsLost) is { } lost)
+            throw CreateRejection($"'{Path.Combine(data, lost)}' is missing or empty.");
     }
 
     /// <summary>Checks the new snapshot's database, because the server has continued to run.</summary>
@@ -92,6 +94,16 @@ internal sealed class UpdateGuard(
         library.ListAllAsync(tenant, cancellationToken)
             .Concat(library.Trash.ListAllAsync(tenant, cancellationToken).Select(entry => entry.Original))
             .Select(original => original.Version);
+
+    private bool IsLost(string database)
+    {
+        if (previous.FindIntact(database) is not { } path) return false;
+        using var saved = BackupDatabases.OpenSaved(path);
+        if (!BackupDatabases.HasTables(saved)) return false;
+        if (!File.Exists(Path.Combine(data, database))) return true;
+        using var live = BackupDatabases.OpenLive(Path.Combine(data, database));
+        return !BackupDatabases.HasTables(live);
+    }
 
     // A tenant's row remains even after its erasure.
     private string? FindLostTenant()

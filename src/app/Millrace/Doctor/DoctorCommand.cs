@@ -55,7 +55,7 @@ internal static class DoctorCommand
 
     private static readonly Option<bool> Scan = new("--scan")
     {
-        Description = "Also read every original and trash entry, and report those that do not match their hashes.",
+        Description = "Also verify the local databases, and compare every original and trash entry with its hash.",
     };
 
     public static Command Create()
