@@ -7,8 +7,12 @@ namespace Millrace.Doctor;
 /// <summary>Verifies the databases of a data directory. The object store verifies its own.</summary>
 internal static class DatabaseDiagnostics
 {
-    public static IEnumerable<Finding> Scan(string data) =>
-        DataSnapshot.ListDatabases(data).Except([DataSnapshot.Objects]).Select(name => Check(Path.Combine(data, name)));
+    public static IEnumerable<Finding> Scan(DoctorArguments arguments)
+    {
+        if (arguments is not { Scans: true, Data: { } data }) return [];
+        var names = DataSnapshot.ListDatabases(data).Except([DataSnapshot.Objects]);
+        return names.Select(name => Check(Path.Combine(data, name)));
+    }
 
     private static Finding Check(string path)
     {

@@ -68,10 +68,6 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             if (!Uri.TryCreate(settings[setting], UriKind.Absolute, out var address)) continue;
             if (await clocks.RunAsync(name, address, cancellationToken) is { } finding) yield return finding;
         }
-        if (arguments is { Scans: true, Data: { } data })
-        {
-            foreach (var finding in DatabaseDiagnostics.Scan(data)) yield return finding;
-        }
         await using var app = builder.Build();
         await foreach (var finding in CheckBackendsAsync(app.Services, cancellationToken)) yield return finding;
         if (app.Services.GetService<IIdentityFeed>() is not { } feed) yield break;
@@ -95,7 +91,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             yield return finding;
         var units = await RunWithTimeoutAsync(
             UnitDiagnostics.Part, token => UnitDiagnostics.RunAsync(arguments, directories, token), cancellationToken);
-        foreach (var finding in units) yield return finding;
+        foreach (var finding in units.Concat(DatabaseDiagnostics.Scan(arguments))) yield return finding;
     }
 
     private async IAsyncEnumerable<Finding> CheckBackendsAsync(
