@@ -18,6 +18,7 @@ public sealed class BudgetTests
             ("Outbound__AllowHttp", "true"), ("Outbound__AllowedNetworks__0", "127.0.0.1/32"));
         using var client = await server.ConnectWithKeyAsync();
         await RunAsync("pictures change first --unsigned");
+        await RunAsync("dialects put first imgproxy --sources original:///");
         await RunAsync($"endpoints put first app {receiver.Url} --types {string.Join(',', Events)}");
         await RunAsync("budget put first 2");
         var tenant = (await client.GetFromJsonAsync<JsonNode>("/v1/account", Cancel))!["id"];
