@@ -32,7 +32,8 @@ internal static class Settings
         {
             return WebApplication.CreateSlimBuilder();
         }
-        catch (Exception exception) when (exception is DirectoryNotFoundException or FileNotFoundException)
+        catch (Exception exception) when (exception is DirectoryNotFoundException or FileNotFoundException
+            or ArgumentException { ParamName: "contentRootPath" })
         {
             throw new IOException(
                 $"The working directory '{new FileInfo("/proc/self/cwd").LinkTarget}' was removed, or this user cannot "
