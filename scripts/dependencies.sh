@@ -50,6 +50,9 @@ want_wide_area() { want_nemesis; want curl curl; want vde_switch vde-switch; wan
 want_fonts() {
   want /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf fonts-dejavu-core; want /etc/fonts/fonts.conf fontconfig-config
   want /usr/share/fonts/truetype/wqy/wqy-microhei.ttc fonts-wqy-microhei
+  want /usr/share/fonts/truetype/noto/NotoSansThai-Regular.ttf fonts-noto-core; want '/usr/lib/*/libthai.so.0' libthai0
+  want /usr/share/fonts/opentype/noto/NotoSansCJK-Regular.ttc fonts-noto-cjk
+  want /usr/share/fonts/truetype/noto/NotoColorEmoji.ttf fonts-noto-color-emoji
   want /usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf fonts-liberation
 }
 want_node() { check_node; want node nodejs; want npm npm; }

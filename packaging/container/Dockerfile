@@ -38,7 +38,7 @@ RUN apt-get update \
  && apt-get satisfy -y --no-install-recommends \
       'ca-certificates, libgcc-s1, libseccomp2, libssl3t64 | libssl3, libstdc++6, zlib1g, libjxl0.11 | libjxl0.7' \
       'libaom3, libdav1d7 | libdav1d6, libdeflate0, libwebp7' \
-      'fontconfig-config, fonts-dejavu-core, fonts-liberation, fonts-wqy-microhei' \
+      'fontconfig-config, fonts-dejavu-core, fonts-liberation, fonts-noto-core, fonts-noto-cjk, fonts-noto-color-emoji, libthai0' \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin millrace \
  && install -d -o millrace -g millrace -m 750 /data
