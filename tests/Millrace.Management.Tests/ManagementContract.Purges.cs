@@ -127,22 +127,27 @@ public abstract partial class ManagementContract
             db => db.Audit.CountAsync(row => row.Subject.StartsWith("purge/"), Cancel)));
     }
 
-    [Fact]
-    public async Task PurgesOfOriginals_BeyondTheLimit_AreDroppedWithoutAWiderPurge()
+    [Theory]
+    [InlineData(3)]
+    [InlineData(6)]
+    public async Task PurgesOfOriginals_AtOrBeyondTheLimit_EmptyOnlyTheCacheOfAnEdgeThatMissedThem(int count)
     {
-        var app = await OpenWithPlanAsync(Time, ("PurgesKept", "2"));
+        var app = await OpenWithPlanAsync(Time, ("PurgesKept", "3"));
         var tenant = (await CreateTenantAsync(app)).Id;
-        await PurgeAsync(app, tenant, "a");
-        await PurgeOriginalsAsync(app, tenant, 4);
-        var all = (await ReadPurgesAsync(app, 0)).Select(purge => (purge.Position, $"{purge.Scope}")).ToList();
+        var requested = await PurgeAsync(app, tenant, "a");
+        await PurgeOriginalsAsync(app, tenant, count);
+        var all = await ReadPurgesAsync(app, 0);
 
         await app.Housekeeping.RunOnceAsync(Cancel);
 
-        // A reader at a dropped position must not look like a restored database.
-        Assert.Equal(2, (await ReadPurgesAsync(app, all[1].Position)).Count);
-        Assert.Equal(
-            [all[0], all[3], all[4]],
-            (await ReadPurgesAsync(app, 0)).Select(purge => (purge.Position, $"{purge.Scope}")));
+        // A reader at a dropped position must not look like a restored database, which would add a purge.
+        await ReadPurgesAsync(app, all[1].Position);
+        var missed = await ReadPurgesAsync(app, requested.Position);
+        Assert.Equal(all.TakeLast(3).Select(purge => purge.Position), missed.Select(purge => purge.Position));
+        Assert.Equal([true, false, false], missed.Select(purge => purge.Scope is null));
+        Assert.Equal([true, false, false], missed.Select(purge => purge.IsLocal));
+        Assert.All(await ReadPurgesAsync(app, all[^3].Position), purge => Assert.NotNull(purge.Scope));
+        Assert.Equal($"{requested.Scope}", $"{(await ReadPurgesAsync(app, 0))[0].Scope}");
     }
 
     [Fact]

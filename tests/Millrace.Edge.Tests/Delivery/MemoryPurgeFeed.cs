@@ -15,11 +15,11 @@ internal sealed class MemoryPurgeFeed : IPurgeFeed
     public IReadOnlyList<string> CutOff { get; set; } = [];
 
     /// <summary>Adds a purge and returns its position.</summary>
-    public long Add(PurgeScope? scope)
+    public long Add(PurgeScope? scope, bool isLocal = false)
     {
         lock (_lock)
         {
-            _purges.Add(new((_purges.Count + 1) * 10L, TimeProvider.System.GetUtcNow(), scope));
+            _purges.Add(new((_purges.Count + 1) * 10L, TimeProvider.System.GetUtcNow(), scope, isLocal));
             return _purges[^1].Position;
         }
     }

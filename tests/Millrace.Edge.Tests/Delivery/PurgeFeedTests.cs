@@ -61,6 +61,23 @@ public sealed class PurgeFeedTests
     }
 
     [Fact]
+    public async Task Edge_ThatMissedDroppedPurges_EmptiesItsDiskButKeepsUsingTheSharedCache()
+    {
+        await using var region = await CachingRegion.StartAsync("one");
+        await region.CacheOutdatedAsync("one", "a.png");
+        Assert.NotEmpty(region.Get<ImageCache>("one").GetTenants());
+        await region.StopEdgeAsync("one");
+        var position = region.Feed.Add(null, isLocal: true);
+
+        await region.StartEdgeAsync("one");
+        await region.UntilAppliedAsync("one", position);
+        await Wait.UntilAsync(() => region.Get<ImageCache>("one").History.MissingUpTo == 0, "it has the history");
+
+        Assert.Empty(region.Get<ImageCache>("one").GetTenants());
+        Assert.Equal((1, 1), (await region.GetVersionAsync("one", "a.png"), region.Conversions));
+    }
+
+    [Fact]
     public async Task OldPurges_OnANewOrRestartedEdge_DoNotRemoveLaterImages()
     {
         await using var region = await CachingRegion.StartAsync("one");

@@ -106,6 +106,36 @@ public sealed class RestoredBackupTests : IDisposable
         Assert.Equal([false, true], returning.Purges.Select(purge => purge.Scope is null));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public async Task PurgesOfOriginals_AfterAnOlderBackupIsRestored_CoverTheLostOnes(int purgesSince)
+    {
+        long kept, lost;
+        await using (var app = await TestApp.OpenAsync(TestApp.Sqlite(_folder), TimeProvider.System))
+        {
+            kept = await PurgeOriginalAsync(app);
+            SaveBackup();
+            lost = await PurgeOriginalAsync(app);
+        }
+
+        RestoreBackup();
+        await using var restored = await TestApp.OpenAsync(TestApp.Sqlite(_folder), TimeProvider.System);
+        for (var number = 0; number < purgesSince; number++) await PurgeOriginalAsync(restored);
+        var beforeTheLoss = await restored.PurgeFeed.GetPurgesAsync(Edge, kept, TimeSpan.Zero, Cancel);
+        var afterTheLoss = await restored.PurgeFeed.GetPurgesAsync(Edge, lost, TimeSpan.Zero, Cancel);
+
+        Assert.DoesNotContain(beforeTheLoss.Purges, purge => purge.Scope is null);
+        Assert.Single(afterTheLoss.Purges, purge => purge.Scope is null);
+        Assert.Equal(purgesSince + 1, afterTheLoss.Purges.Count);
+    }
+
+    private static async Task<long> PurgeOriginalAsync(TestApp app)
+    {
+        await app.Originals.PurgeAsync(Edge, [new("acme", "original:///a.jpg", "1")], Cancel);
+        return (await app.PurgeFeed.GetPurgesAsync(Edge, 0, TimeSpan.Zero, Cancel)).Purges[^1].Position;
+    }
+
     private static async Task<long> PurgeAsync(TestApp app, string tenant) =>
         (await app.Purges.AddAsync(TestApp.Actor, tenant, new(), isRateLimited: false, Cancel)).Value!.Position;
 

@@ -23,7 +23,8 @@ public interface IPurgeFeed
 /// <param name="Position">A positive number that is greater for later purges. Positions are not consecutive.</param>
 /// <param name="At">The time of the purge, according to the management service's clock.</param>
 /// <param name="Scope">The selected images, or null for all images of all tenants.</param>
-public sealed record CachePurge(long Position, DateTimeOffset At, PurgeScope? Scope);
+/// <param name="IsLocal">Whether the purge applies only to an edge's memory and disk, not to the shared cache.</param>
+public sealed record CachePurge(long Position, DateTimeOffset At, PurgeScope? Scope, bool IsLocal = false);
 
 /// <summary>A page of the purge feed.</summary>
 /// <param name="Purges">The purges, in ascending order of position.</param>

@@ -21,10 +21,7 @@ public static class PurgeProtocol
             $"&{IdentityProtocol.After}={after}&{IdentityProtocol.WaitMs}={(long)wait.TotalMilliseconds}");
 
     public static byte[] Write(PurgePage page) => JsonSerializer.SerializeToUtf8Bytes(
-        new PurgePageDto(
-            [.. page.Purges.Select(purge => new PurgeDto(purge.Position, purge.At, purge.Scope?.ToString()))],
-            page.HasMore),
-        PurgeJson.Default.PurgePageDto);
+        new PurgePageDto([.. page.Purges.Select(ToDto)], page.HasMore), PurgeJson.Default.PurgePageDto);
 
     /// <summary>Parses a page. Never throws.</summary>
     /// <param name="after">The position that was requested.</param>
@@ -42,6 +39,9 @@ public static class PurgeProtocol
         }
     }
 
+    private static PurgeDto ToDto(CachePurge purge) =>
+        new(purge.Position, purge.At, purge.Scope?.ToString(), purge.IsLocal);
+
     private static Result<PurgePage, string> ToPage(PurgePageDto page, long after)
     {
         var purges = new List<CachePurge>(page.Purges.Count);
@@ -50,7 +50,7 @@ public static class PurgeProtocol
             if (purge is null || purge.Position <= after) return "The purges are not in ascending order.";
             var scope = purge.Scope is null ? null : PurgeScope.Parse(purge.Scope);
             if (scope is null && purge.Scope is not null) return "A purge has an invalid 'scope' field.";
-            purges.Add(new(purge.Position, purge.At, scope));
+            purges.Add(new(purge.Position, purge.At, scope, purge.IsLocal));
             after = purge.Position;
         }
         return new PurgePage(purges, page.HasMore && purges.Count > 0);
@@ -59,7 +59,7 @@ public static class PurgeProtocol
 
 internal sealed record PurgePageDto(IReadOnlyList<PurgeDto?> Purges, bool HasMore);
 
-internal sealed record PurgeDto(long Position, DateTimeOffset At, string? Scope);
+internal sealed record PurgeDto(long Position, DateTimeOffset At, string? Scope, bool IsLocal = false);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,

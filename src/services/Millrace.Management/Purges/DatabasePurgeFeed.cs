@@ -46,7 +46,8 @@ internal sealed class DatabasePurgeFeed(
         row.Position, row.At,
         row.Scope is null
             ? null
-            : PurgeScope.Parse(row.Scope) ?? throw new InvalidDataException("A stored purge has an invalid scope."));
+            : PurgeScope.Parse(row.Scope) ?? throw new InvalidDataException("A stored purge has an invalid scope."),
+        IsLocal: row is { Tenant: PurgeRow.Automatic, Scope: null });
 
     // Changes made by this process are signaled immediately. Changes made by other replicas are found by polling.
     private async Task WaitAsync(Task next, TimeSpan left, CancellationToken cancellationToken)

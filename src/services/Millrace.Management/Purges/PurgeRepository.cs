@@ -7,12 +7,12 @@ using Millrace.Management.Store;
 namespace Millrace.Management.Purges;
 
 /// <summary>
-/// Stores cache purges. The number of rows is limited, but no requested purge is ever dropped: old purges are replaced
+/// Stores cache purges. The number of rows is limited, but no purge is ever dropped: old purges are replaced
 /// with one wider purge that covers them. Methods throw <see cref="ManagementStoreException"/> if the database fails.
 /// </summary>
 /// <remarks>
 /// Positions are issued in blocks, and the audit log lists the first position of each block. Every purge starts a new
-/// block, except that automatic purges use the rest of the current one.
+/// block, except that automatic purges use the rest of the current one, unless it may be from a restored backup.
 /// </remarks>
 internal sealed class PurgeRepository(
     ChangeLog changes, DatabaseConnector database, IOptions<StoreOptions> options, TimeProvider time)
@@ -32,6 +32,9 @@ internal sealed class PurgeRepository(
     private const int SourceLengthMax = 8_192;
     private const int TagLengthMax = 1_024;
 
+    // The last automatic purge of this process. A database that ends before it has been restored.
+    private long _issued = long.MaxValue;
+
     /// <summary>Records a purge of a tenant's images.</summary>
     /// <param name="isRateLimited">Whether <see cref="StoreOptions.PurgesPerMinute"/> applies.</param>
     public async Task<Result<CachePurge, ManagementError>> AddAsync(
@@ -50,8 +53,8 @@ internal sealed class PurgeRepository(
     }
 
     /// <summary>
-    /// Records purges that only free space, because their images are not served anymore. They count toward none of the
-    /// limits of requested purges, and are dropped instead of being replaced with a wider purge.
+    /// Records purges of images that are not served anymore, but must leave the disks. They count toward none of the
+    /// limits of requested purges, and the wider purge that replaces them spares the shared cache.
     /// </summary>
     public Task<Result<int, ManagementError>> AddAutomaticAsync(
         IReadOnlyList<PurgeScope> scopes, CancellationToken cancellationToken) =>
@@ -81,13 +84,12 @@ internal sealed class PurgeRepository(
     }
 
     /// <summary>
-    /// Drops old automatic purges, and replaces the other rows beyond <see cref="StoreOptions.PurgesKept"/> with one
-    /// purge of all images.
+    /// Replaces the automatic and the requested purges beyond their limits with one purge of all images each.
     /// </summary>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         var kept = options.Value.PurgesKept;
-        await DropAutomaticAsync(Math.Min(kept, AutomaticRowsMax), cancellationToken);
+        await CompactAutomaticAsync(Math.Min(kept, AutomaticRowsMax), cancellationToken);
         if (await database.ReadAsync(db => FindOldestKeptAsync(GetRequested(db), kept, cancellationToken)) is null)
             return;
         await changes.RunAsync<int>(
@@ -106,15 +108,15 @@ internal sealed class PurgeRepository(
             cancellationToken);
     }
 
-    private static async Task<Result<int, ManagementError>> AddAutomaticAsync(
-        Change change, IReadOnlyList<PurgeScope> scopes)
+    private async Task<Result<int, ManagementError>> AddAutomaticAsync(Change change, IReadOnlyList<PurgeScope> scopes)
     {
         var position = await ReadLatestAsync(change);
         var isAudited = false;
         foreach (var scope in scopes)
         {
-            var continuesBlock = position > 0 && (position + 1) % BlockSize != 0;
+            var continuesBlock = position >= Volatile.Read(ref _issued) && (position + 1) % BlockSize != 0;
             position = continuesBlock ? position + 1 : GetNextBlock(change, position);
+            Volatile.Write(ref _issued, position);
             var added = Add(change, position);
             (added.Tenant, added.Scope) = (PurgeRow.Automatic, scope.ToString());
             if (continuesBlock) continue;
@@ -125,17 +127,20 @@ internal sealed class PurgeRepository(
         return scopes.Count;
     }
 
-    private async Task DropAutomaticAsync(int kept, CancellationToken cancellationToken)
+    private async Task CompactAutomaticAsync(int kept, CancellationToken cancellationToken)
     {
-        var oldest = await database.ReadAsync(db => FindOldestKeptAsync(GetAutomatic(db), kept, cancellationToken));
-        if (oldest is null) return;
+        var oldest = await database.ReadAsync(db => GetAutomatic(db).AsNoTracking()
+            .OrderByDescending(row => row.Position).Skip(kept - 1).FirstOrDefaultAsync(cancellationToken));
+        if (oldest?.Scope is null) return;
         await changes.RunAsync<int>(
             SystemActor,
             async change =>
             {
                 change.SkipAudit();
-                return await GetAutomatic(change.Db).Where(row => row.Position < oldest)
-                    .ExecuteDeleteAsync(cancellationToken);
+                var rows = GetAutomatic(change.Db);
+                await rows.Where(row => row.Position == oldest.Position)
+                    .ExecuteUpdateAsync(set => set.SetProperty(row => row.Scope, (string?)null), cancellationToken);
+                return await rows.Where(row => row.Position < oldest.Position).ExecuteDeleteAsync(cancellationToken);
             },
             cancellationToken);
     }
@@ -197,13 +202,14 @@ internal sealed class PurgeRepository(
         return oldestKeptAndNext is [var oldestKept, _] ? oldestKept : null;
     }
 
-    // The audit log still has the purges whose rows were replaced.
+    // The audit log still has the requested purges whose rows were replaced.
     private static async Task<bool> IsCoveredAsync(ManagementDb db, long position, CancellationToken cancellationToken)
     {
-        var (subject, block) = (GetSubject(position), GetSubject(GetBlockStart(position)));
+        var subject = GetSubject(position);
         return position == 0
-            || await db.Audit.AnyAsync(row => row.Subject == subject || row.Subject == block, cancellationToken)
-            || await db.Purges.AnyAsync(row => row.Tenant == null && row.Position > position, cancellationToken);
+            || await db.Purges.AnyAsync(row => row.Position == position, cancellationToken)
+            || await db.Audit.AnyAsync(row => row.Subject == subject, cancellationToken)
+            || await db.Purges.AnyAsync(row => row.Scope == null && row.Position > position, cancellationToken);
     }
 
     private async Task<ManagementError?> CheckRateAsync(

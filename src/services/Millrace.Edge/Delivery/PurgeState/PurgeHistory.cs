@@ -35,7 +35,7 @@ internal sealed class PurgeHistory
         {
             lock (_lock)
             {
-                _table.Add(part);
+                _table.Add(part.Where(purge => !purge.IsLocal));
                 _position = Math.Max(_position, part[^1].Position);
             }
         }
