@@ -39,6 +39,20 @@ public sealed class BatchTests(SharedService shared) : IClassFixture<SharedServi
     }
 
     [Fact]
+    public async Task Submit_WhenRepeated_ReplacesATruncatedResult()
+    {
+        _folder.Write("in/a.jpg", TestFiles.Photo(Photos[0]));
+        await SubmitAsync("--watch", "--transform", Query);
+        var intact = File.ReadAllBytes(_folder["out/a.webp"]);
+        _folder.Write("out/a.webp", intact[..(intact.Length / 2)]);
+
+        var (exitCode, errors) = await SubmitAsync("--watch", "--transform", Query);
+
+        Assert.True(exitCode == 0, errors);
+        Assert.Equal(intact, File.ReadAllBytes(_folder["out/a.webp"]));
+    }
+
+    [Fact]
     public async Task Submit_ReplacesAResultBehindALink_OnlyWithFollowLinks()
     {
         var photo = TestFiles.Photo(Photos[0]);

@@ -23,7 +23,12 @@ internal static class Conversion
             var work = await DirectoryContent.RunScanAsync(
                 () => WorkList.Create(arguments, OutputSize.Parse(arguments)), cancellationToken);
             if (work.Refusal is { } refusal) return Fail(refusal);
-            FlushNames(work.UpToDate);
+            if (arguments.Continue)
+            {
+                var kept = await Resumption.FindUpToDateAsync(arguments, work.Items, BytesMax, cancellationToken);
+                FlushNames(kept);
+                work = work with { Items = [.. work.Items.Where(item => !kept.Contains(item.Output))] };
+            }
             if (work.Items.Count == 0)
             {
                 work.Content?.PrintSkipped();

@@ -59,7 +59,7 @@ internal static class ImageFile
         await batch.FlushAsync();
     }
 
-    /// <summary>Writes an image to stdout or to a file. Replaces only a file that is empty or is an image.</summary>
+    /// <summary>Writes an image to stdout or to a file. Replaces only an image, or a file without data.</summary>
     public static async Task WriteAsync(
         FileBatch batch, string path, ReadOnlyMemory<byte> bytes, Action<Exception?>? onFinished,
         CancellationToken cancellationToken)
@@ -93,7 +93,20 @@ internal static class ImageFile
     // Millrace reads documents and videos too, but a picture is no newer version of one. A RAW file looks like a TIFF.
     private static bool IsReplaceable(string path, ReadOnlySpan<byte> replacement)
     {
-        if (ImageFileExtensions.IsRaw(Path.GetExtension(path)) || DetectFormat(path) is not { } format) return false;
+        if (ImageFileExtensions.IsRaw(Path.GetExtension(path))) return false;
+        if (DetectFormat(path) is not { } format) return HasOnlyZeros(path);
         return ImageFormats.OutputFormats.Contains(format) || format == HeaderProbe.DetectFormat(replacement);
+    }
+
+    // Some file systems leave such a file after a power failure.
+    private static bool HasOnlyZeros(string path)
+    {
+        using var file = File.OpenRead(path);
+        var block = new byte[BlockBytes];
+        while (file.Read(block) is > 0 and var count)
+        {
+            if (block.AsSpan(0, count).ContainsAnyExcept((byte)0)) return false;
+        }
+        return true;
     }
 }

@@ -27,9 +27,6 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
     /// <summary>Conversions whose output name includes the input's extension to avoid a name collision.</summary>
     public IReadOnlyList<WorkItem> Collisions { get; private init; } = [];
 
-    /// <summary>The output files that <c>--continue</c> skips.</summary>
-    public IReadOnlyList<string> UpToDate { get; private init; } = [];
-
     /// <summary>Prints a notice to stderr if any outputs were renamed to avoid a name collision.</summary>
     public void PrintCollisions()
     {
@@ -49,10 +46,7 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
         if (sizes.Count > 1 && (arguments.InPlace || arguments.Output == ConvertArguments.StandardStream))
             return FromError("Several sizes need an output file or directory, not --in-place or stdout.");
         var list = Build(arguments, sizes[0].Transform).Expand(sizes);
-        if (FindOverwriteError(list.Items, arguments) is { } harm) return FromError(harm);
-        if (!arguments.Continue) return list;
-        var items = list.Items.ToLookup(IsUpToDate);
-        return list with { Items = [.. items[false]], UpToDate = [.. items[true].Select(item => item.Output)] };
+        return FindOverwriteError(list.Items, arguments) is { } harm ? FromError(harm) : list;
     }
 
     private WorkList Expand(IReadOnlyList<OutputSize> sizes) => this with
@@ -63,10 +57,6 @@ internal sealed record WorkList(IReadOnlyList<WorkItem> Items, string? Refusal)
 
     private static WorkItem Resize(WorkItem item, OutputSize size) =>
         new(item.Input, size.GetPath(item.Output), size.Transform);
-
-    // Outputs are written atomically, so an output file with content is complete.
-    private static bool IsUpToDate(WorkItem item) => ImageFile.HasContent(item.Output)
-        && File.GetLastWriteTimeUtc(item.Output) >= File.GetLastWriteTimeUtc(item.Input);
 
     private static WorkList Build(ConvertArguments arguments, Transform transform)
     {

@@ -167,8 +167,8 @@ internal sealed class Batch : IDisposable
         return string.Join(" ", problems);
     }
 
-    private bool IsDone(JournalEntry? known) =>
-        known?.Files is { } files && files.All(file => ImageFile.HasContent(Path.Combine(_arguments.Output, file)));
+    private bool IsDone(JournalEntry? known) => known?.Files is { } files
+        && files.All(file => ResultFile.Examine(Path.Combine(_arguments.Output, file)) != ResultState.Incomplete);
 
     // Computes the idempotency key. A changed image, transform or webhook results in a new job.
     private string ComputeIdempotencyKey(string path, byte[] image)
