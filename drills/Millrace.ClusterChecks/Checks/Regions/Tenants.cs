@@ -33,6 +33,10 @@ internal sealed record Tenants(Account Global, Account Resident, Account Publish
             var unsigned = new JsonObject { ["unsigned"] = true };
             await management.PutAsync($"/admin/v1/tenants/{account.Tenant}/pictures", unsigned, cancellationToken);
         }
+        var dialect = new JsonObject { ["name"] = "imgproxy", ["sources"] = new JsonArray("original:///") };
+        var dialects = new JsonObject { ["dialects"] = new JsonArray(dialect) };
+        path = $"/admin/v1/tenants/{tenants.Marketplace.Tenant}/dialects";
+        await management.PutAsync(path, dialects, cancellationToken);
         return tenants;
     }
 
