@@ -11,7 +11,7 @@ namespace Millrace.Hosting.Certificates;
 internal sealed record CertificateFile(string Setting, string Path, bool IsAuthority, string? Password)
 {
     private static readonly string[] AuthoritySettings =
-        ["Edge:Internal:ClientAuthority", "Worker:Edges:AuthorityPath", "Queue:Rabbit:CaFile"];
+        ["Edge:Internal:ClientAuthority", "Worker:Edges:AuthorityPath", "Queue:Rabbit:CaFile", "Identity:Feed:CaFile"];
 
     private static readonly string[] OwnSettings =
         ["Edge:Internal:Certificate", "Worker:Edges:CertificatePath", "Queue:Rabbit:ClientCertificateFile"];

@@ -31,7 +31,7 @@ internal static partial class SettingsCheck
         .. new[]
         {
             RabbitQueueOptions.UserVariable, RabbitQueueOptions.PasswordVariable, Settings.FaultVariable,
-            "MILLRACE_MANAGEMENT", "MILLRACE_TOKEN",
+            "MILLRACE_MANAGEMENT", "MILLRACE_TOKEN", "MILLRACE_CA_FILE", "MILLRACE_CERT_FILE",
         }.Select(name => name[Prefix.Length..]),
     ];
 

@@ -16,7 +16,8 @@ internal sealed class ServerConnection : IDisposable
     public ServerConnection(MillraceOptions options, TimeSpan timeout, string? openTenant = null)
     {
         _address = options.BaseUrl;
-        var handler = new StallTimeoutHandler(HttpHandlers.CreateExternal(), timeout, TimeProvider.System);
+        var sockets = HttpHandlers.CreateExternal(CommandTls.Configure);
+        var handler = new StallTimeoutHandler(sockets, timeout, TimeProvider.System);
         _http = new HttpClient(new UploadPacingHandler(handler, TimeProvider.System))
         {
             Timeout = Timeout.InfiniteTimeSpan,
@@ -49,7 +50,7 @@ internal sealed class ServerConnection : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return RoleHost.Fail($"The request to {service} failed: {exception.Describe()}");
+            return RoleHost.Fail($"The request to {service} failed: {CommandTls.Explain(exception, _address)}");
         }
         catch (TaskCanceledException exception) when (exception.InnerException is TimeoutException)
         {

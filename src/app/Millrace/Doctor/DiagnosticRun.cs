@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Millrace.Configuration;
+using Millrace.Connections;
 using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Usage;
@@ -156,6 +157,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         if (arguments.Data is { } folder)
             Settings.AddFile(builder.Configuration, DataDirectory.GetSettingsPath(folder), isOptional: true);
         builder.Configuration.AddInMemoryCollection(FromCommandLine());
+        CommandTls.AddAuthority(builder.Configuration);
         if (arguments.Data is { } data) DataStoreCheck.Verify(data, builder.Configuration);
         foreach (var open in ReadableSecrets.Find(builder.Configuration.AsEnumerable())) ReadableSecrets.Warn(open);
         ObjectStores.Add(builder);

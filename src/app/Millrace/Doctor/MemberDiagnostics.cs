@@ -15,7 +15,7 @@ internal sealed class MemberDiagnostics : IDisposable
         "those workers cannot process durable jobs. Their logs name the setting (event 4140). "
         + "Use the same Storage settings for all processes";
 
-    private readonly HttpClient _client = new(HttpHandlers.CreateInternal())
+    private readonly HttpClient _client = new(HttpHandlers.CreateInternal(CommandTls.Configure))
     {
         Timeout = TimeLimit,
     };
@@ -51,7 +51,8 @@ internal sealed class MemberDiagnostics : IDisposable
         catch (Exception exception) when (exception is HttpRequestException or JsonException or KeyNotFoundException
             or InvalidOperationException || IsTimeout(exception, cancellationToken))
         {
-            return Finding.Error(part, $"No valid response from a Millrace process: {exception.Describe()}");
+            var cause = CommandTls.Explain(exception, address);
+            return Finding.Error(part, $"No valid response from a Millrace process: {cause}");
         }
     }
 

@@ -55,7 +55,7 @@ internal static class HealthCommand
         var timeout = TimeSpan.FromSeconds(parsed.GetValue(Timeout));
         if (parsed.GetResult(Server) is not { Implicit: false } && ImgproxyVariables.GetListenUrl() is { } listenUrl)
             return await CheckListenerAsync(listenUrl, ReadyPath, timeout, cancellationToken);
-        using var handler = HttpHandlers.CreateInternal();
+        using var handler = HttpHandlers.CreateInternal(CommandTls.Configure);
         return await CheckAsync(handler, parsed.GetRequiredValue(Server), ReadyPath, timeout, cancellationToken);
     }
 
@@ -76,7 +76,7 @@ internal static class HealthCommand
         }
         catch (HttpRequestException exception)
         {
-            Console.Error.WriteLine($"{server} is unreachable: {exception.Describe()}");
+            Console.Error.WriteLine($"{server} is unreachable: {CommandTls.Explain(exception, server)}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

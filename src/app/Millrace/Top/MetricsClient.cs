@@ -12,7 +12,7 @@ internal sealed class MetricsClient : IDisposable
 
     private readonly TimeProvider _time;
 
-    private readonly HttpClient _client = new(HttpHandlers.CreateInternal())
+    private readonly HttpClient _client = new(HttpHandlers.CreateInternal(CommandTls.Configure))
     {
         Timeout = TimeLimit,
         MaxResponseContentBufferSize = PageBytesMax,
@@ -42,7 +42,7 @@ internal sealed class MetricsClient : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return Failed(member, $"is unreachable: {exception.Describe()}");
+            return Failed(member, $"is unreachable: {CommandTls.Explain(exception, member)}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Millrace.Connections;
+using Millrace.Core.Http;
 using Millrace.Core.Retries;
 
 namespace Millrace.Usage;

@@ -33,7 +33,7 @@ public static class CertificateFiles
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            // A private authority publishes no revocation lists. Its certificates are short-lived instead.
+            // A private authority publishes no revocation lists.
             RevocationMode = X509RevocationMode.NoCheck,
             // Otherwise, any peer could make this process request the issuer URL in its certificate.
             DisableCertificateDownloads = true,

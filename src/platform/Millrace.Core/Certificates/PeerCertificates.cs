@@ -26,6 +26,14 @@ public static class PeerCertificates
             return error is null ? true : throw new AuthenticationException(error);
         };
 
+    /// <summary>Returns a check like <see cref="CreateServerCheck"/> that also trusts the system's roots.</summary>
+    public static RemoteCertificateValidationCallback CreateAdditionalCheck(X509ChainPolicy? authorities)
+    {
+        var check = CreateServerCheck(authorities);
+        return (sender, certificate, presented, errors) =>
+            errors == SslPolicyErrors.None || check(sender, certificate, presented, errors);
+    }
+
     private static string? FindServerError(
         X509Certificate2 server, X509Chain? presented, SslPolicyErrors errors, X509ChainPolicy? authorities)
     {

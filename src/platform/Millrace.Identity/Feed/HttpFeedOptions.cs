@@ -1,5 +1,8 @@
 using System.ComponentModel.DataAnnotations;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Certificates;
 
 namespace Millrace.Identity.Feed;
 
@@ -23,6 +26,12 @@ public sealed record HttpFeedOptions
     [Required]
     public string SecretFile { get; init; } = "";
 
+    /// <summary>
+    /// Path of a PEM file with certificate authorities that are trusted for the management service, in addition to the
+    /// system's. Default: none.
+    /// </summary>
+    public string CaFile { get; init; } = "";
+
     /// <summary>Timeout for establishing a connection. Range: 10 ms to 1 min. Default: 1 s.</summary>
     [Range(typeof(TimeSpan), "00:00:00.010", "00:01:00")]
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(1);
@@ -36,7 +45,7 @@ public sealed record HttpFeedOptions
     public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromSeconds(3);
 }
 
-/// <summary>Validates the management URLs and the secret file at startup.</summary>
+/// <summary>Validates the management URLs and the files at startup.</summary>
 internal sealed class HttpFeedConnectionValidator : IValidateOptions<HttpFeedOptions>
 {
     private const int SecretLengthMin = 16;
@@ -57,15 +66,26 @@ internal sealed class HttpFeedConnectionValidator : IValidateOptions<HttpFeedOpt
                     $"Identity:Feed: '{text}' is not a valid URL. Use a URL such as https://manage-1:9300.");
             }
         }
+        return FindError(nameof(options.SecretFile), () => ReadSecret(options))
+            ?? FindError(nameof(options.CaFile), () => ReadAuthorities(options))
+            ?? ValidateOptionsResult.Success;
+    }
+
+    /// <summary>Reads the additional authorities. Returns null if none are configured.</summary>
+    public static X509ChainPolicy? ReadAuthorities(HttpFeedOptions options) =>
+        options.CaFile.Length > 0 ? CertificateFiles.LoadAuthorities(options.CaFile) : null;
+
+    private static ValidateOptionsResult? FindError(string setting, Action read)
+    {
         try
         {
-            ReadSecret(options);
-            return ValidateOptionsResult.Success;
+            read();
+            return null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
-            or InvalidDataException or ArgumentException)
+            or InvalidDataException or ArgumentException or CryptographicException)
         {
-            return ValidateOptionsResult.Fail($"Identity:Feed: SecretFile cannot be used: {exception.Message}");
+            return ValidateOptionsResult.Fail($"Identity:Feed: {setting} cannot be used: {exception.Message}");
         }
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using Millrace.Core.Certificates;
 using Millrace.Core.Http;
 using Millrace.Core.Identity;
 using Millrace.Core.Originals;
@@ -37,7 +38,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
     private int _addressIndex;
     private int _stalledSnapshots;
 
-    /// <summary>Reads the secret file. Does not open a connection.</summary>
+    /// <summary>Reads the files. Does not open a connection.</summary>
     public HttpIdentityFeed(IOptions<HttpFeedOptions> options, TimeProvider time)
     {
         (_options, _time) = (options.Value, time);
@@ -50,6 +51,8 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
             handler.MaxResponseHeadersLength = HeaderKilobytesMax;
             handler.PooledConnectionIdleTimeout = IdleTimeout;
             handler.PooledConnectionLifetime = Lifetime;
+            handler.SslOptions.RemoteCertificateValidationCallback =
+                PeerCertificates.CreateAdditionalCheck(HttpFeedConnectionValidator.ReadAuthorities(_options));
         }));
     }
 
@@ -256,7 +259,7 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
         {
             throw FailOver(
-                $"The request to the management service at {address} failed: {exception.Message}", exception);
+                $"The request to the management service at {address} failed: {exception.Describe()}", exception);
         }
         catch (OperationCanceledException exception)
             when (silence.IsTimedOut || exception.InnerException is TimeoutException)

@@ -1,6 +1,6 @@
-namespace Millrace.Connections;
+namespace Millrace.Core.Http;
 
-internal static class RequestFailures
+public static class RequestFailures
 {
     /// <summary>Returns why a request has failed. A TLS error has its cause only in its inner exception.</summary>
     public static string Describe(this Exception exception) =>
