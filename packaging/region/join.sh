@@ -1,5 +1,5 @@
 #!/bin/sh
-# shellcheck disable=SC1091,SC2154 # region.env defines the host lists
+# shellcheck disable=SC1091,SC2154 # region.env defines the host lists and the functions
 # Adds a region to an existing installation. Run the steps one by one, or all of them with `sh steps.sh`.
 # docs/operate/multiple-regions.md explains the procedure. Requires root SSH access to every host, millrace on this machine,
 # an owner's token in MILLRACE_TOKEN, and the package as millrace.deb in this directory.
@@ -15,10 +15,10 @@ for host in $millrace; do
     fi' <secrets/region.secret
 done
 
-# 1. Install RabbitMQ with its configuration and the shared Erlang cookie
+# 1. Install RabbitMQ with its configuration, its certificate and the shared Erlang cookie
 for host in $queue; do
   ssh -n root@"$host" 'apt-get update -qq && apt-get install -y -qq rabbitmq-server && systemctl stop rabbitmq-server'
-  tar -C "$host" -c rabbitmq | ssh root@"$host" 'tar -x --no-same-owner --no-overwrite-dir -C /etc'
+  send "$host" rabbitmq
   ssh root@"$host" 'install -o rabbitmq -g rabbitmq -m 400 /dev/stdin /var/lib/rabbitmq/.erlang.cookie' <secrets/erlang.cookie
   ssh -n root@"$host" 'systemctl start rabbitmq-server'
 done
@@ -45,13 +45,13 @@ elif [ ! -s secrets/feed.credential ]; then
   created=$(millrace regions create "$region_name" --url "$region_url" --store "$region_store" ${region_ledger:+--ledger "$region_ledger"} --json)
   echo "$created" | sed -n 's/^ *"credential": "\(.*\)".*/\1/p' >secrets/feed.credential
 fi
-for host in $edge $webhooks; do install -m 640 secrets/feed.credential "$host/millrace/"; done
+millrace init region
 
 # 4. Install the Millrace package, settings and secrets on every host that runs a role
 for host in $millrace; do
   ssh root@"$host" 'cat >/tmp/millrace.deb' <millrace.deb
   ssh -n root@"$host" 'apt-get update -qq && apt-get install -y -qq /tmp/millrace.deb'
-  tar -C "$host" -c millrace | ssh root@"$host" 'tar -x --no-same-owner --no-overwrite-dir -C /etc && chgrp -R millrace /etc/millrace'
+  send "$host"
 done
 
 # 5. Start the workers, edges and webhook senders, and wait until an edge is ready

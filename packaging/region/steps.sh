@@ -1,5 +1,5 @@
 #!/bin/sh
-# shellcheck disable=SC1091,SC2154 # region.env defines the host lists
+# shellcheck disable=SC1091,SC2154 # region.env defines the host lists and the functions
 # Sets up a region on fresh Debian or Ubuntu hosts and converts a test image. Run the steps one by one, or all of them with
 # `sh region/steps.sh`. docs/operate/regions.md explains each step. Requires root SSH access to every host, millrace on this
 # machine, and two files in this directory: the package as millrace.deb and a test image as photo.jpg.
@@ -14,10 +14,10 @@ for host in $manage $bill; do
   done' <secrets/seal
 done
 
-# 1. Install RabbitMQ with its configuration and the shared Erlang cookie
+# 1. Install RabbitMQ with its configuration, its certificate and the shared Erlang cookie
 for host in $queue; do
   ssh -n root@"$host" 'apt-get update -qq && apt-get install -y -qq rabbitmq-server && systemctl stop rabbitmq-server'
-  tar -C "$host" -c rabbitmq | ssh root@"$host" 'tar -x --no-same-owner --no-overwrite-dir -C /etc'
+  send "$host" rabbitmq
   ssh root@"$host" 'install -o rabbitmq -g rabbitmq -m 400 /dev/stdin /var/lib/rabbitmq/.erlang.cookie' <secrets/erlang.cookie
   ssh -n root@"$host" 'systemctl start rabbitmq-server'
 done
@@ -35,7 +35,7 @@ case $(rabbitmqctl version) in
 esac
 END
 
-# 3. Install PostgreSQL, create the role and database, and allow remote connections
+# 3. Install PostgreSQL, create the role and database, allow remote connections, and turn on TLS
 ssh -n root@"$database" 'apt-get update -qq && apt-get install -y -qq postgresql'
 ssh root@"$database" 'cd / && runuser -u postgres -- psql -q -v ON_ERROR_STOP=1' <secrets/postgres.sql
 ssh root@"$database" sh <<'END'
@@ -43,12 +43,13 @@ cd /
 echo 'host millrace millrace all scram-sha-256' >>"$(runuser -u postgres -- psql -Atc 'SHOW hba_file')"
 systemctl restart postgresql
 END
+configure_database "$database"
 
 # 4. Install the Millrace package, settings and secrets on every host that runs a role
 for host in $millrace; do
   ssh root@"$host" 'cat >/tmp/millrace.deb' <millrace.deb
   ssh -n root@"$host" 'apt-get update -qq && apt-get install -y -qq /tmp/millrace.deb'
-  tar -C "$host" -c millrace | ssh root@"$host" 'tar -x --no-same-owner --no-overwrite-dir -C /etc && chgrp -R millrace /etc/millrace'
+  send "$host"
 done
 
 # 5. Start management with the same seal file on every replica, and fetch the owner's token
@@ -62,7 +63,7 @@ ssh -n root@"$manage_first" 'cat /var/lib/millrace-manage/first-owner.token' >se
 ssh -n root@"$manage_first" 'rm /var/lib/millrace-manage/first-owner.token'
 
 # 6. Create a plan, a tenant and a key
-MILLRACE_MANAGEMENT=http://$manage_first:9300 MILLRACE_TOKEN=$(cat secrets/owner.token)
+MILLRACE_MANAGEMENT=${management%%,*} MILLRACE_TOKEN=$(cat secrets/owner.token)
 export MILLRACE_MANAGEMENT MILLRACE_TOKEN
 millrace plans put standard standard.json
 tenant=$(millrace tenants create --name first --plan standard --json | sed -n 's/^ *"id": "\(.*\)".*/\1/p')

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Millrace.Engines;
 using Millrace.Testing;
 
@@ -31,15 +33,31 @@ internal sealed class AdminMachine : IDisposable
     /// <summary>Runs a shell script that stops at the first failure.</summary>
     public async Task<(int ExitCode, string Errors)> RunAsync(string script)
     {
-        var start = new ProcessStartInfo("sh", ["-ec", script]) { WorkingDirectory = Folder.Path };
-        start.Environment["PATH"] = $"{Folder["bin"]}:{start.Environment["PATH"]}";
-        var (exitCode, _, errors) = await ChildProcess.RunAsync(start);
+        var (exitCode, _, errors) = await ChildProcess.RunAsync(CreateStart(script));
         return (exitCode, errors);
+    }
+
+    /// <summary>Runs a shell script that must succeed, and returns its output.</summary>
+    public async Task<string> ExpectAsync(string script)
+    {
+        var (exitCode, output, errors) = await ChildProcess.RunAsync(CreateStart(script));
+        Assert.True(exitCode == 0, $"{exitCode}: {output} {errors}");
+        return output;
     }
 
     public string Read(string name) => File.ReadAllText(Folder[name]);
 
+    public JsonNode ReadJson(string name) =>
+        JsonNode.Parse(Read(name), documentOptions: new() { CommentHandling = JsonCommentHandling.Skip })!;
+
     public void Dispose() => Folder.Dispose();
+
+    private ProcessStartInfo CreateStart(string script)
+    {
+        var start = new ProcessStartInfo("sh", ["-ec", script]) { WorkingDirectory = Folder.Path };
+        start.Environment["PATH"] = $"{Folder["bin"]}:{start.Environment["PATH"]}";
+        return start;
+    }
 
     private void AddProgram(string name, string script) => File.SetUnixFileMode(
         Folder.Write("bin/" + name, Encoding.UTF8.GetBytes($"#!/bin/sh\n{script}\n")),

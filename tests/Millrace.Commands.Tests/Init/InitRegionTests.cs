@@ -4,15 +4,12 @@ using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.Init;
 
-/// <summary>
-/// Verifies that <c>millrace init region</c> writes valid files, preserves existing files and rejects invalid host
-/// lists.
-/// </summary>
+/// <summary>Verifies that <c>millrace init region</c> writes valid files, and rejects invalid host lists.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class InitRegionTests
 {
     private const string Small = "edge=a worker=a webhooks=a bill=a queue=a manage=a database=a region=eu-2 "
-        + "store=https://s3.eu-west-1.amazonaws.com/pictures ledger=http://ledger:8000/usage-ap";
+        + "store=https://s3.eu-west-1.amazonaws.com/pictures ledger=https://ledger:8000/usage-ap";
 
     private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "manage"];
 
@@ -33,7 +30,7 @@ public sealed class InitRegionTests
         Assert.Equal(hosts == Small ? 5 : 3, written.Count);
         foreach (var file in written) await CheckAsync(file);
         var edge = await ReadAsync(folder, "a/millrace/edge.json");
-        Assert.Contains("\"Cache\": { \"Folder\": \"/", edge, StringComparison.Ordinal);
+        Assert.Contains("\"Folder\": \"/var/lib/millrace-edge/pictures", edge, StringComparison.Ordinal);
         Assert.Equal(hosts == Small, edge.Contains("\"SharedKeep\"", StringComparison.Ordinal));
     }
 
@@ -45,42 +42,21 @@ public sealed class InitRegionTests
         await RunAsync(folder, Small);
 
         var edge = await ReadAsync(folder, "a/millrace/edge.conf");
-        Assert.Contains("--advertise http://a:9000", edge, StringComparison.Ordinal);
-        Assert.Contains("--brokers amqp://a:5672 ", edge, StringComparison.Ordinal);
+        Assert.Contains("--advertise https://a:9000", edge, StringComparison.Ordinal);
+        Assert.Contains("--brokers amqps://a:5671 ", edge, StringComparison.Ordinal);
         Assert.Contains("\nAWS_SECRET_ACCESS_KEY=a+key/=\n", edge, StringComparison.Ordinal);
         var manage = await ReadAsync(folder, "a/millrace/manage.conf");
         Assert.Contains("--database Host=a;Database=millrace", manage, StringComparison.Ordinal);
-        var settings = await ReadAsync(folder, "a/millrace/edge.json");
+        var settings = string.Concat((await ReadAsync(folder, "a/millrace/edge.json")).Split(' ', '\n'));
         Assert.Contains(
-            """{ "Endpoint": "https://s3.eu-west-1.amazonaws.com", "Bucket": "pictures", "Region": "eu-west-1" }""",
+            """{"Endpoint":"https://s3.eu-west-1.amazonaws.com","Bucket":"pictures","Region":"eu-west-1"}""",
             settings, StringComparison.Ordinal);
-        Assert.Contains("\"Table\": \"usage-ap\"", settings, StringComparison.Ordinal);
+        Assert.Contains("\"Table\":\"usage-ap\"", settings, StringComparison.Ordinal);
         Assert.Equal(
             await ReadAsync(folder, "secrets/region.secret"), await ReadAsync(folder, "a/millrace/region.secret"));
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
             File.GetUnixFileMode(folder["region/a/millrace/region.secret"]));
-    }
-
-    [Fact]
-    public async Task Init_InAnExistingDirectory_AddsHostsAndPreservesFiles()
-    {
-        using var folder = new TemporaryDirectory();
-        await RunAsync(folder, "edge=a worker=b queue=c manage=d database=d store=none");
-        var secret = await ReadAsync(folder, "secrets/region.secret");
-        await File.AppendAllTextAsync(
-            folder["region/a/millrace/edge.conf"], "MINE=1\n", TestContext.Current.CancellationToken);
-
-        var (exitCode, said) = await RunAsync(folder, "worker=e queue=f,g");
-
-        Assert.True(exitCode == 0, said);
-        Assert.Contains("settings and secrets for e, f, g", said, StringComparison.Ordinal);
-        Assert.Contains("kept: a/millrace/edge.conf", said, StringComparison.Ordinal);
-        Assert.Contains("MINE=1", await ReadAsync(folder, "a/millrace/edge.conf"), StringComparison.Ordinal);
-        Assert.Contains("amqp://g:5672", await ReadAsync(folder, "a/millrace/edge.conf.new"), StringComparison.Ordinal);
-        Assert.Equal(secret, await ReadAsync(folder, "secrets/region.secret"));
-        Assert.Equal(secret, await ReadAsync(folder, "e/millrace/region.secret"));
-        Assert.Contains("worker='b e'", await ReadAsync(folder, "region.env"), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -90,7 +66,8 @@ public sealed class InitRegionTests
     [InlineData("edge=a:80 worker=a queue=a manage=a database=a store=none", "edge: 'a:80' is not a valid host name")]
     [InlineData("edge=localhost worker=a queue=a manage=a database=a store=none", "'localhost' is a loopback host")]
     [InlineData("edge=a wroker=a queue=a manage=a database=a store=none", "Did you mean 'worker'?")]
-    [InlineData("edge=a worker=a queue=a manage=a database=a,b store=none", "database has more than one host")]
+    [InlineData("edge=a worker=a queue=a manage=a database=secrets store=none", "needs the name 'secrets'")]
+    [InlineData("edge=a worker=a queue=a manage=a database=a store=none plain=yes", "none, store or all")]
     [InlineData("edge=a worker=a queue=a manage=a database=a", "store is missing")]
     [InlineData("edge=a worker=a queue=a manage=a database=a store=https://s3", "is not a valid bucket URL")]
     [InlineData("edge=a worker=a queue=a manage=a database=a store=none bill=a", "require a store")]

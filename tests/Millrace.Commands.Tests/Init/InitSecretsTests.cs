@@ -6,9 +6,9 @@ namespace Millrace.Commands.Tests.Init;
 [SupportedOSPlatform("linux")]
 public sealed class InitSecretsTests : IDisposable
 {
-    private const string Hosts = "edge=e worker=w webhooks=h queue=q store=http://store/usage";
+    private const string Hosts = "edge=e worker=w webhooks=h queue=q store=https://store/usage";
     private const string First = $"millrace init region --hosts '{Hosts} manage=m database=d bill=m'";
-    private const string Join = "millrace init region --join http://m:9300 --hosts";
+    private const string Join = "millrace init region --join https://m:9300 --hosts";
 
     private readonly AdminMachine _admin = new();
 
@@ -30,16 +30,22 @@ public sealed class InitSecretsTests : IDisposable
     }
 
     [Fact]
-    public async Task Init_InADirectoryWithoutFeedSecretOrSeal_GeneratesNeither()
+    public async Task Init_GivesNoHostTheAuthoritysKeyOrAnotherHostsKey()
     {
-        var result = await _admin.RunAsync($"{First}; rm region/secrets/feed.secret region/secrets/seal\n"
-            + "millrace init region --hosts 'edge=n manage=n'");
+        await _admin.ExpectAsync(First);
 
-        Assert.Equal((0, ""), result);
+        Assert.Equal(["secrets"], FindHosts("authority.key"));
+        var certificates = _admin.Folder.Files.Where(path => Path.GetFileName(path) == "host.pem").ToList();
+        Assert.Equal(["d", "e", "m", "q", "w"], FindHosts("host.pem"));
+        Assert.Distinct(certificates.Select(_admin.Read));
+    }
+
+    [Fact]
+    public async Task Init_InADirectoryWithoutASeal_GeneratesNone()
+    {
+        await _admin.ExpectAsync($"{First}; rm region/secrets/seal; millrace init region --hosts manage=n");
+
         Assert.Empty(FindHosts("seal"));
-        Assert.Equal(_admin.Read("region/w/millrace/region.secret"), _admin.Read("region/n/millrace/region.secret"));
-        Assert.Equal(["--secret-file", "region.secret"], GetSecretOptions("n/millrace/edge.conf"));
-        Assert.Equal(["--secret-file", "region.secret"], GetSecretOptions("n/millrace/manage.conf"));
     }
 
     [Theory]

@@ -21,11 +21,11 @@ internal sealed class Proxy : IAsyncDisposable
     private readonly HttpClient _client;
     private ServerProcess? _process;
 
-    private Proxy(ProxySample sample, Upstream upstream)
+    private Proxy(ProxySample sample, Upstream upstream, GeneratedRegion? region)
     {
         var port = FreePort.TakeRange(2);
         (_sample, Upstream) = (sample, upstream);
-        _installer = new SampleInstaller(_folder, port, port + 1, upstream.Authority);
+        _installer = new SampleInstaller(_folder, port, port + 1, upstream.Authority) { Region = region };
         var scheme = sample is ProxySample.CachingNginx or ProxySample.CachingVarnish ? "http" : "https";
         Address = new Uri($"{scheme}://127.0.0.1:{port}");
         var handler = new SocketsHttpHandler { UseProxy = false };
@@ -43,9 +43,9 @@ internal sealed class Proxy : IAsyncDisposable
 
     private string LogPath => _folder["proxy.log"];
 
-    public static async Task<Proxy> StartAsync(ProxySample sample, ImageService images)
+    public static async Task<Proxy> StartAsync(ProxySample sample, ImageService images, GeneratedRegion? region = null)
     {
-        var proxy = new Proxy(sample, await Upstream.StartAsync(images.Service.Address));
+        var proxy = new Proxy(sample, await Upstream.StartAsync(images.Service.Address), region);
         try
         {
             await proxy.StartProcessAsync();

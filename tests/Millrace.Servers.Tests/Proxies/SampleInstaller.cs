@@ -5,6 +5,9 @@ using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Proxies;
 
+/// <summary>A directory of <c>millrace init region</c>, and the host and port that stand in for management.</summary>
+internal sealed record GeneratedRegion(string Directory, string Management);
+
 /// <summary>Installs a sample in a temporary directory, changing only its addresses and file paths.</summary>
 /// <param name="port">The public port.</param>
 /// <param name="purgePort">The port on which Varnish accepts purges.</param>
@@ -18,6 +21,9 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
 
     // The default temporary directories of nginx are owned by root.
     private static readonly string[] NginxTemporaryDirectories = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
+
+    /// <summary>The region whose configuration is used instead of the packaged one, if any.</summary>
+    public GeneratedRegion? Region { get; init; }
 
     /// <summary>Writes the configuration, and returns the command line that runs the proxy.</summary>
     public string[] Install(ProxySample sample) => sample switch
@@ -61,9 +67,18 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
         Write(key.ExportPkcs8PrivateKeyPem(), "proxy.key");
         Write($"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", "proxy-with-key.pem");
         return Replace(
-            File.ReadAllText(Path.Combine(TestFiles.Root, "packaging", "proxy", name)),
+            ReadPackaged(name),
             [("/etc/ssl/millrace", folder.Path), ("edge-1:8080", upstream), ("edge-2:8080", upstream),
                 .. replacements]);
+    }
+
+    private string ReadPackaged(string name)
+    {
+        if (Region is null) return File.ReadAllText(Path.Combine(TestFiles.Root, "packaging", "proxy", name));
+        var files = Path.Combine(Region.Directory, "proxy");
+        foreach (var authority in Directory.GetFiles(files, "*.pem"))
+            Write(File.ReadAllText(authority), Path.GetFileName(authority));
+        return Replace(File.ReadAllText(Path.Combine(files, name)), ("manage-1:9300", Region.Management));
     }
 
     // As on Debian, another server is the default. nginx reads the request line with the default server's limits.

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Millrace.Engines;
@@ -16,7 +18,8 @@ internal sealed class Upstream : StubServer
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
     private readonly Uri _service;
 
-    private Upstream(Uri service)
+    private Upstream(Uri service, X509Certificate2? certificate)
+        : base(configure: certificate is null ? null : listener => listener.UseHttps(certificate))
     {
         _service = service;
         App.Run(HandleAsync);
@@ -40,7 +43,8 @@ internal sealed class Upstream : StubServer
     /// <summary>Precedes each relayed target, so that a proxy can serve any mount at its root.</summary>
     public string PathPrefix { get; set; } = "";
 
-    public static Task<Upstream> StartAsync(Uri service) => ListenAsync(new Upstream(service));
+    public static Task<Upstream> StartAsync(Uri service, X509Certificate2? certificate = null) =>
+        ListenAsync(new Upstream(service, certificate));
 
     /// <summary>Creates a URL whose path is sent without normalization.</summary>
     public static Uri ExactUrl(Uri server, string target) => new(

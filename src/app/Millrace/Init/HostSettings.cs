@@ -1,152 +1,134 @@
-using System.Text.Json;
 using Millrace.Configuration;
 
 namespace Millrace.Init;
 
-/// <summary>
-/// Generates a host's <c>/etc</c> files by substituting the region's host names and secrets into the sample settings
-/// from <c>packaging/etc</c>.
-/// </summary>
-internal sealed class HostSettings(RegionHosts region, RegionSecrets secrets)
+/// <summary>Derives the settings of a role on one host from the description of the region.</summary>
+internal sealed class HostSettings(RegionDescription region, RegionSecrets secrets, string host)
 {
-    private const string ExampleBrokers = "amqp://queue-1:5672;amqp://queue-2:5672;amqp://queue-3:5672";
-    private const string ExampleStore =
-        """{ "Endpoint": "https://s3.example.com", "Bucket": "millrace", "Region": "us-east-1" }""";
+    public const string Directory = "/etc/millrace/";
+    public const string CertificateName = "host.pem";
+    public const string AuthorityName = "authority.pem";
 
-    private const string ExampleLedger =
-        """{ "Endpoint": "https://dynamodb.us-east-1.amazonaws.com", "Region": "us-east-1",""";
+    private const string Certificate = Directory + CertificateName;
+    private const string Authority = Directory + AuthorityName;
+    private const string PostgresPassword = Directory + RegionSecrets.PostgresName;
 
-    private const string ExampleTable = "\"millrace-usage\"";
-    private const string ExampleSharedCache = ", \"SharedKeep\": \"7.00:00:00\"";
-    private const string ExampleKeys = "#AWS_ACCESS_KEY_ID=\n#AWS_SECRET_ACCESS_KEY=";
-    private const string ExampleSecret = " --secret-file /etc/millrace/region.secret";
-    private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "manage"];
-    private static readonly string[] WithBroker = ["edge", "worker", "webhooks"];
-    private static readonly string[] WithDatabase = ["bill", "manage"];
-
-    /// <summary>Reads an embedded sample file.</summary>
-    /// <param name="name">A file name from <c>packaging/etc</c> or <c>packaging/region</c>.</param>
-    public static string ReadSample(string name)
+    public IReadOnlyList<RoleSetting> Build(string role) => role switch
     {
-        using var stream = typeof(HostSettings).Assembly.GetManifestResourceStream("region." + name)!;
-        using var reader = new StreamReader(stream);
-        return reader.ReadToEnd();
+        "edge" => [.. Listen("http", 8080), .. Edge(), .. Queue(), .. Feed(), .. Stores(), .. Metering(role)],
+        "worker" => [.. Listen("http", 9100), .. Worker(), .. Queue(), .. Stores(), .. Metering(role)],
+        "webhooks" => [.. Listen("http", 9200), .. Queue(), .. Feed(), .. Store(), RegionName()],
+        "manage" => [.. Listen(region.Scheme, 9300), .. Manage()],
+        _ => [.. Listen("http", 9400), .. Stores(), .. Bill()],
+    };
+
+    private static RoleSetting[] Listen(string scheme, int port) =>
+        [Option("--urls", FormattableString.Invariant($"{scheme}://0.0.0.0:{port}")), Option("--log", "json")];
+
+    private IEnumerable<RoleSetting> Edge()
+    {
+        yield return Option("--internal-urls", $"{region.Scheme}://0.0.0.0:9000");
+        yield return Option("--advertise", $"{region.Scheme}://{host}:9000");
+        yield return Option("--secret-file", Directory + RegionSecrets.RegionName);
+        yield return Json("Pictures:Cache:Folder", "/var/lib/millrace-edge/pictures");
+        if (region.Store is not null) yield return Json("Pictures:Cache:SharedKeep", "7.00:00:00");
+        if (!region.UsesTls) yield break;
+        yield return Json("Edge:Internal:Certificate", Certificate);
+        yield return Json("Edge:Internal:CertificateKey", Certificate);
+        yield return Json("Edge:Internal:ClientAuthority", Authority);
     }
 
-    /// <summary>Returns the contents of a host's files, keyed by path relative to <c>/etc</c>.</summary>
-    public IReadOnlyDictionary<string, string> BuildFiles(string host)
+    private IEnumerable<RoleSetting> Worker()
     {
-        var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        var roles = Roles.Where(role => region.GetHosts(role).Contains(host)).ToList();
-        foreach (var role in roles)
-        {
-            files[$"millrace/{role}.conf"] = BuildEnvironmentFile(role, host);
-            files[$"millrace/{role}.json"] = BuildSettingsFile(role);
-        }
-        if (roles.Exists(role => role is "edge" or "worker")) files["millrace/region.secret"] = secrets.Region + "\n";
-        if (roles.Exists(UsesFeedFile) && secrets.Feed is { } feed) files["millrace/" + secrets.FeedName] = feed + "\n";
-        if (roles.Intersect(WithDatabase).Any()) files["millrace/postgres.password"] = secrets.Postgres + "\n";
-        if (roles.Intersect(WithBroker).Any())
-        {
-            files["millrace/rabbit.user"] = RegionSecrets.User + "\n";
-            files["millrace/rabbit.password"] = secrets.Rabbit + "\n";
-        }
-        if (region.GetHosts("queue").Contains(host))
-            files["rabbitmq/conf.d/20-millrace.conf"] = ReadSample("rabbitmq.conf");
-        return files;
+        yield return Option("--secret-file", Directory + RegionSecrets.RegionName);
+        if (!region.UsesTls) yield break;
+        yield return Json("Worker:Edges:CertificatePath", Certificate);
+        yield return Json("Worker:Edges:AuthorityPath", Authority);
     }
 
-    /// <summary>
-    /// Generates a reverse proxy configuration by repeating the sample's upstream line for each edge.
-    /// </summary>
-    /// <param name="name">A file name from <c>packaging/proxy</c>.</param>
-    public string BuildProxyConfig(string name) => string.Join('\n', ReadSample(name).Split('\n')
-        .Where(line => !line.Contains("edge-2:", StringComparison.Ordinal))
-        .SelectMany(line => line.Contains("edge-1:", StringComparison.Ordinal)
-            ? region.GetHosts("edge").Select(edge => line.Replace("edge-1", edge, StringComparison.Ordinal))
-            : [line]));
-
-    // Management verifies a feed credential against its database, so it needs no copy.
-    private bool UsesFeedFile(string role) =>
-        role is "edge" or "webhooks" || (role is "manage" && secrets.FeedName != RegionSecrets.FeedCredentialName);
-
-    private string GetSecretOptions(string role)
+    private IEnumerable<RoleSetting> Manage()
     {
-        var feed = "/etc/millrace/" + secrets.FeedName;
-        return role switch
-        {
-            _ when secrets.FeedName == RegionSecrets.RegionName => ExampleSecret,
-            "edge" => $"{ExampleSecret} --feed-secret-file {feed}",
-            "webhooks" => $" --feed-secret-file {feed}",
-            "manage" => UsesFeedFile(role) ? $" --secret-file {feed}" : "",
-            _ => ExampleSecret,
-        };
+        // Management verifies a feed credential against its database, so it needs no copy.
+        if (secrets.FeedName == RegionSecrets.FeedSecretName)
+            yield return Option("--secret-file", Directory + secrets.FeedName);
+        yield return Option("--database", GetConnectionString());
+        yield return Option("--password-file", PostgresPassword);
+        yield return Json("Management:Store:DeletionGrace", "30.00:00:00");
+        if (!region.UsesTls) yield break;
+        yield return Json("Kestrel:Certificates:Default:Path", Certificate);
+        yield return Json("Kestrel:Certificates:Default:KeyPath", Certificate);
     }
 
-    private string BuildEnvironmentFile(string role, string host)
+    private RoleSetting[] Bill() =>
+    [
+        Json("Billing:WorkFolder", "/var/lib/millrace-bill/work"),
+        Json("Billing:Seller", "Millrace"),
+        Json("Management:Store:Postgres", GetConnectionString()),
+        Json("Management:Store:PasswordFile", PostgresPassword),
+        Json("Management:Store:SealFile", "/var/lib/millrace-bill/seal"),
+    ];
+
+    // The keywords have no spaces, because systemd splits the options there.
+    private string GetConnectionString()
     {
-        var text = ReadSample(role + ".conf").Replace(ExampleSecret, GetSecretOptions(role), StringComparison.Ordinal);
-        if (role is "edge") text = Substitute(text, "http://edge-1:9000", $"http://{host}:9000");
-        if (role is "edge" or "webhooks") text = Substitute(text, "http://manage-1:9300", region.Management);
-        if (WithBroker.Contains(role)) text = Substitute(text, ExampleBrokers, GetBrokerUrls());
-        if (role is "manage") return Substitute(text, "database-1", region.GetHosts("database")[0]);
-        return secrets.Store is { } keys ? Substitute(text, ExampleKeys, keys) : text;
+        var hosts = region.Hosts["database"].ToList();
+        var text = $"Host={string.Join(',', hosts)};Database={RegionSecrets.User};Username={RegionSecrets.User}";
+        if (hosts.Count > 1) text += ";TargetSessionAttributes=read-write";
+        if (!region.UsesTls) return text;
+        var authority = secrets.Has(RegionSecrets.DatabaseAuthorityName)
+            ? Directory + RegionSecrets.DatabaseAuthorityName
+            : Authority;
+        return $"{text};SslMode=VerifyFull;RootCertificate={authority}";
     }
 
-    private string BuildSettingsFile(string role)
+    private IEnumerable<RoleSetting> Queue()
     {
-        var text = ReadSample(role + ".json");
-        if (role is "manage") return text;
-        if (role is "bill") text = Substitute(text, "database-1", region.GetHosts("database")[0]);
-        if (role is "edge" && region.Store is null) text = Substitute(text, ExampleSharedCache, "");
-        if (WithBroker.Contains(role)) text = Substitute(text, "eu-1", region.Region);
-        text = region.Store is { } store
-            ? Substitute(text, ExampleStore, FormatBucket(store))
-            : DisableMetering(RemoveSection(text, "Storage"));
-        return role is "webhooks" ? text : SetLedger(text);
+        var nodes = region.Hosts["queue"]
+            .Select(node => region.UsesTls ? $"amqps://{node}:5671" : $"amqp://{node}:5672");
+        yield return Option("--brokers", string.Join(';', nodes));
+        yield return Json("Queue:Rabbit:UserFile", Directory + RegionSecrets.RabbitUserName);
+        yield return Json("Queue:Rabbit:PasswordFile", Directory + RegionSecrets.RabbitName);
+        if (region.UsesTls) yield return Json("Queue:Rabbit:CaFile", Authority);
     }
 
-    private string SetLedger(string text)
+    private IEnumerable<RoleSetting> Feed()
     {
-        if (region.Ledger?.AbsolutePath.Trim('/') is { Length: > 0 } table)
-            text = Substitute(text, ExampleTable, Quote(table));
-        return region.Ledger is { } ledger
-            ? Substitute(text, ExampleLedger,
-                $$"""{ "Endpoint": {{Quote(GetOrigin(ledger))}}, "Region": "{{GetSigningRegion(ledger)}}",""")
-            : RemoveSection(text, "Ledger");
+        yield return Option("--management", region.ManagementList);
+        yield return Option("--feed-secret-file", Directory + secrets.FeedName);
+        if (secrets.ManagementAuthority is { } authority)
+            yield return Json("Identity:Feed:CaFile", Directory + authority);
     }
 
-    private string GetBrokerUrls() => string.Join(';', region.GetHosts("queue").Select(host => $"amqp://{host}:5672"));
+    private IEnumerable<RoleSetting> Stores() => Store().Concat(Ledger());
 
-    private static string FormatBucket(Uri store) =>
-        $$"""{ "Endpoint": {{Quote(store.GetLeftPart(UriPartial.Authority))}}, "Bucket": """
-        + $$"""{{Quote(store.AbsolutePath.Trim('/'))}}, "Region": "{{GetSigningRegion(store)}}" }""";
+    private RoleSetting[] Store() => region.Store is not { } store ? [] :
+    [
+        .. secrets.ReadStoreKeys(),
+        Json("Storage:S3:Endpoint", store.GetLeftPart(UriPartial.Authority)),
+        Json("Storage:S3:Bucket", store.AbsolutePath.Trim('/')),
+        Json("Storage:S3:Region", GetSigningRegion(store)),
+    ];
+
+    private RoleSetting[] Ledger() => region.Ledger is not { } ledger ? [] :
+    [
+        Json("Ledger:Dynamo:Endpoint", ledger.GetLeftPart(UriPartial.Authority)),
+        Json("Ledger:Dynamo:Region", GetSigningRegion(ledger)),
+        Json("Ledger:Dynamo:Table", ledger.AbsolutePath.Trim('/') is { Length: > 0 } table ? table : "millrace-usage"),
+    ];
+
+    private RoleSetting[] Metering(string role) =>
+    [
+        region.Store is null
+            ? Json("Metering:Enabled", false)
+            : Json("Metering:Folder", $"/var/lib/millrace-{role}/usage"),
+        RegionName(),
+    ];
+
+    private RoleSetting RegionName() => Json("Metering:Region", region.Name);
 
     private static string GetSigningRegion(Uri address) => AwsRegions.FromEndpoint(address) ?? AwsRegions.Default;
 
-    private static string GetOrigin(Uri address) => address.GetLeftPart(UriPartial.Authority);
+    private static RoleSetting Option(string name, string value) => new(SettingKind.Option, name, value);
 
-    private static string Quote(string text) => JsonSerializer.Serialize(text);
-
-    private string DisableMetering(string text) => RemoveSection(text, "Metering").TrimEnd().TrimEnd('}')
-        + $"  \"Metering\": {{ \"Enabled\": false, \"Region\": {Quote(region.Region)} }}\n}}\n";
-
-    // Removes a top-level section and its preceding comment from a sample. Top-level lines are indented by two spaces.
-    private static string RemoveSection(string text, string section)
-    {
-        var lines = text.Split('\n').ToList();
-        var first = lines.FindIndex(line => line.StartsWith($"  \"{section}\"", StringComparison.Ordinal));
-        if (first < 0) return text;
-        var last = lines[first].EndsWith('{')
-            ? lines.FindIndex(first, line => line.StartsWith("  }", StringComparison.Ordinal))
-            : first;
-        while (lines[first - 1].StartsWith("  //", StringComparison.Ordinal)) first--;
-        lines.RemoveRange(first, last - first + 1);
-        return string.Join('\n', lines);
-    }
-
-    private static string Substitute(string text, string example, string own) =>
-        text.Contains(example, StringComparison.Ordinal)
-            ? text.Replace(example, own, StringComparison.Ordinal)
-            : throw new InvalidOperationException($"The sample settings do not contain the expected text '{example}'.");
+    private static RoleSetting Json<T>(string name, T value) => RoleFiles.CreateJson(name, value);
 }

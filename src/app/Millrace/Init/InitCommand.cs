@@ -4,15 +4,16 @@ using Millrace.Hosting.Roles;
 
 namespace Millrace.Init;
 
-/// <summary>The <c>millrace init</c> command, which generates the initial configuration of a deployment.</summary>
+/// <summary>The <c>millrace init</c> command, which generates the configuration of a deployment.</summary>
 internal static class InitCommand
 {
     private static readonly Option<string?> Hosts = new("--hosts")
     {
-        Description = "Hosts and storage services of the region. Specify ROLE=VALUE pairs, or the path of a file that "
-            + "contains the pairs. Required entries: edge, worker, queue (RabbitMQ), manage, database (PostgreSQL) "
-            + "and store (S3-compatible URL, or none). Optional entries: webhooks, bill, ledger (DynamoDB-compatible "
-            + $"URL), region (the region's name) and url (its public URL). Example: '{RegionHosts.Example}'",
+        Description = "Hosts and storage services to add to the region. Specify ROLE=VALUE pairs, or the path of a "
+            + "file that contains the pairs. A new region needs edge, worker, queue (RabbitMQ), manage, database "
+            + "(PostgreSQL) and store (S3-compatible URL, or none). Optional entries: webhooks, bill, ledger "
+            + "(DynamoDB-compatible URL), region (the region's name), url (its public URL) and plain (none, store or "
+            + $"all). Example: '{DescriptionParser.Example}'",
     };
 
     private static readonly Option<string?> Join = new("--join")
@@ -21,45 +22,113 @@ internal static class InitCommand
             + "hosts must then include region and url, and must not include manage, database or bill.",
     };
 
-    private static readonly Option<DirectoryInfo> Out = new("--out")
+    private static readonly Option<FileInfo> JoinAuthority = new Option<FileInfo>("--join-authority")
     {
-        Description = "Output directory. Existing settings and secrets are preserved, and the hosts are added to those "
-            + "already in the directory.",
-        DefaultValueFactory = _ => new DirectoryInfo("region"),
+        Description = "File with the certificate authority of the management service in --join, such as the first "
+            + "region's authorities.pem. Default: the system's authorities.",
+    }.AcceptExistingOnly();
+
+    private static readonly Option<bool> Plain = new("--plain")
+    {
+        Description = "Use no TLS between the hosts, and allow http:// in all URLs. Only for a network that is already "
+            + "encrypted. The same as plain=all.",
+    };
+
+    private static readonly Option<bool> PlainStore = new("--plain-store")
+    {
+        Description = "Allow http:// for the store and the ledger, and use TLS between the hosts. The same as "
+            + "plain=store.",
+    };
+
+    private static readonly Option<bool> Renew = new("--renew")
+    {
+        Description = "Issue all certificates again, for ten years. Old and new certificates trust each other.",
+    };
+
+    private static readonly Option<bool> Convert = new("--convert")
+    {
+        Description = "Convert a directory of release 0.7 or earlier. Edits become your own settings, and the command "
+            + "names those that it cannot carry over. The region stays without TLS.",
+    };
+
+    private static readonly Option<DirectoryInfo?> Out = new("--out")
+    {
+        Description = "The region's directory. Its secrets and your own settings are preserved. Default: the current "
+            + "directory if it is one, and otherwise 'region'.",
     };
 
     public static Command Create()
     {
         var region = new Command(
-            "region", "Generates the secrets, setup commands and per-host settings for a multi-machine region.")
+            "region", "Generates the secrets, certificates, setup commands and per-host settings of a region.")
         {
-            Hosts, Join, Out,
+            Hosts, Join, JoinAuthority, Plain, PlainStore, Renew, Convert, Out,
         };
-        region.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Write(parsed))));
-        return new Command("init", "Generates the initial configuration for a multi-machine deployment.") { region };
+        region.SetAction((parsed, _) => RoleHost.GuardAsync(() => Task.FromResult(Run(parsed))));
+        return new Command("init", "Generates the configuration for a multi-machine deployment.") { region };
     }
 
-    private static int Write(ParseResult parsed)
+    private static int Run(ParseResult parsed)
     {
-        var path = parsed.GetRequiredValue(Out).FullName;
-        var folder = new RegionDirectory(path);
-        var join = parsed.GetValue(Join) is { } management ? $"\njoin={management}" : "";
-        var region = folder.MergeHosts(Read(parsed.GetValue(Hosts)) + join);
-        var (added, kept) = folder.Write(region);
-        Console.Out.WriteLine(added.Count == 0
-            ? $"{path}: all {region.All.Count} hosts are already configured"
-            : $"{path}: wrote settings and secrets for {string.Join(", ", added)}");
-        foreach (var file in kept)
-            Console.Out.WriteLine($"kept: {file} was not overwritten; the updated version is in {file}.new");
-        foreach (var note in region.GetWarnings()) Console.Out.WriteLine("note: " + note);
-        Console.Out.WriteLine($"next: run the commands in {Path.Combine(path, "steps.sh")}, one at a time");
-        return ExitCode.Done;
+        var usual = File.Exists(ShellFiles.VariablesName) ? "." : "region";
+        var directory = new RegionDirectory(parsed.GetValue(Out)?.FullName ?? Path.GetFullPath(usual));
+        var given = ReadEntries(parsed);
+        var isComplete = ConvertIfNeeded(directory, parsed.GetValue(Convert));
+        var isNew = !directory.Exists;
+        if (isNew && parsed.GetValue(Hosts) is null)
+        {
+            throw new UsageException($"'{directory.FullPath}' has no region. Name its directory with --out, or specify "
+                + $"the hosts of a new one, for example: --hosts '{DescriptionParser.Example}'");
+        }
+        var region = directory.Describe(given);
+        ValidateOptions(parsed, region);
+        directory.Own.Validate(region);
+        directory.UpdateSecrets(region, parsed.GetValue(JoinAuthority), parsed.GetValue(Renew));
+        if (given.Length > 0) directory.Save(region);
+        InitReport.Print(directory, region, directory.Generate(region), isNew);
+        return isComplete ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private static string? Read(string? hosts)
+    // Returns false if an edit could not be carried over.
+    private static bool ConvertIfNeeded(RegionDirectory directory, bool isRequested)
     {
-        if (hosts is null || hosts.Contains('=', StringComparison.Ordinal)) return hosts;
+        var conversion = new DirectoryConversion(directory);
+        if (!conversion.IsNeeded) return true;
+        if (!isRequested)
+        {
+            throw new UsageException($"'{directory.FullPath}' was written by an earlier release, and may have been "
+                + "edited. Convert it first with 'millrace init region --convert'. See docs/operate/upgrade.md.");
+        }
+        var dropped = conversion.Run();
+        Console.Out.WriteLine($"converted: your edits are in {OwnSettings.DirectoryName}/, and the previous files with "
+            + $"their comments in {DirectoryConversion.BackupName}/");
+        foreach (var edit in dropped) Console.Error.WriteLine($"not carried over: {edit}");
+        return dropped.Count == 0;
+    }
+
+    private static void ValidateOptions(ParseResult parsed, RegionDescription region)
+    {
+        if (parsed.GetValue(Renew) && !region.UsesTls)
+            throw new UsageException("--renew: The region has no certificates, because it has plain=all.");
+        if (parsed.GetValue(JoinAuthority) is not null && !region.IsJoining)
+            throw new UsageException("--join-authority requires --join.");
+    }
+
+    // Returns what the options add to the description.
+    private static string ReadEntries(ParseResult parsed)
+    {
+        var entries = new List<string>();
+        if (parsed.GetValue(Hosts) is { } hosts) entries.Add(ReadHosts(hosts));
+        if (parsed.GetValue(Join) is { } management) entries.Add($"join={management}");
+        if (parsed.GetValue(PlainStore)) entries.Add("plain=store");
+        if (parsed.GetValue(Plain)) entries.Add("plain=all");
+        return string.Join('\n', entries);
+    }
+
+    private static string ReadHosts(string hosts)
+    {
+        if (hosts.Contains('=', StringComparison.Ordinal)) return hosts;
         return File.Exists(hosts) ? File.ReadAllText(hosts) : throw new UsageException(
-            $"--hosts: '{hosts}' is neither an existing file nor a host list such as '{RegionHosts.Example}'.");
+            $"--hosts: '{hosts}' is neither an existing file nor a host list such as '{DescriptionParser.Example}'.");
     }
 }

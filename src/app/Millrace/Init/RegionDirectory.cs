@@ -1,116 +1,124 @@
-using System.Text;
+using System.Security.Cryptography;
+using Millrace.Core.Certificates;
 using Millrace.Hosting;
 using Millrace.Primitives.Files;
 
 namespace Millrace.Init;
 
+/// <summary>What a run of <c>millrace init region</c> has changed.</summary>
+/// <param name="NewRoles">The roles that hosts did not have before, as <c>ROLE on HOST</c>.</param>
+/// <param name="ChangedRoles">The roles whose files have changed on a host that already had them.</param>
+/// <param name="Written">The files that were written.</param>
+/// <param name="Kept">The proxy configurations that the operator has edited.</param>
+/// <param name="SwitchesTls">Whether TLS was turned on or off.</param>
+internal sealed record RegionChanges(
+    IReadOnlyList<string> NewRoles, IReadOnlyList<string> ChangedRoles, IReadOnlyList<string> Written,
+    IReadOnlyList<string> Kept, bool SwitchesTls);
+
 /// <summary>
-/// The setup directory of a region. It contains the secrets, the setup commands, and one subdirectory per host with the
-/// files for that host's <c>/etc</c>. Existing files are not overwritten, because the operator might have edited them.
+/// The setup directory of a region. The description, the secrets and the operator's settings are its inputs. All other
+/// files are generated from them, including one subdirectory per host with the files for that host's <c>/etc</c>.
 /// </summary>
 /// <param name="path">The directory, which is created if it does not exist.</param>
 internal sealed class RegionDirectory(string path)
 {
-    private const string HostsName = "hosts";
-    private const string NewSuffix = ".new";
-    private const string ListHead = "# The region's hosts by role, and its stores. Read by 'millrace init region'.";
-    private const string VariablesHead = "# Generated from 'hosts' for use by steps.sh. Do not edit; change 'hosts'.";
-    private const UnixFileMode OwnerOnlyDirectory =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    public const string DescriptionName = "region.conf";
 
-    private static readonly string[] Properties = ["store", "ledger", "region", "url", "join"];
-    private static readonly string[] Proxies = ["nginx.conf", "haproxy.cfg", "Caddyfile"];
-    private static readonly string[] RolesWithFirstHost = ["edge", "manage", "queue"];
-    private static readonly string[] Roles = ["edge", "worker", "webhooks", "bill", "queue", "manage", "database"];
+    public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Merges the hosts saved in the directory with the given hosts.</summary>
-    /// <param name="given">Hosts in the format of <see cref="RegionHosts.Parse"/>, or null to add none.</param>
-    /// <exception cref="IOException">No hosts are specified, or they do not form a valid region.</exception>
-    public RegionHosts MergeHosts(string? given)
+    private const string PlanName = "standard.json";
+    private const string Head = "# The description of the region. After a change, run 'millrace init region' here.";
+
+    /// <summary>The directory's own entries, which hosts therefore cannot be named after.</summary>
+    public static IReadOnlyList<string> ReservedNames { get; } =
+    [
+        DescriptionName, PlanName, OwnSettings.DirectoryName, RegionSecrets.DirectoryName, ProxyFiles.DirectoryName,
+        ShellFiles.StepsName, ShellFiles.VariablesName, ShellFiles.AuthoritiesName, DirectoryConversion.BackupName,
+    ];
+
+    public string FullPath => path;
+
+    /// <summary>Whether the directory has a description.</summary>
+    public bool Exists => File.Exists(GetPath(DescriptionName));
+
+    public OwnSettings Own => new(GetPath(OwnSettings.DirectoryName));
+
+    public string GetPath(string name) => Path.Combine(path, name);
+
+    public RegionSecrets GetSecrets(RegionDescription region) => new(GetPath(RegionSecrets.DirectoryName), region);
+
+    /// <summary>Returns the saved description, extended with entries in the same format.</summary>
+    /// <exception cref="UsageException">The result is not a valid region.</exception>
+    public RegionDescription Describe(string given)
     {
-        var known = File.Exists(GetPath(HostsName)) ? File.ReadAllText(GetPath(HostsName)) : "";
-        if (known.Length + (given ?? "").Length == 0)
-            throw new UsageException($"Specify the hosts, for example: --hosts '{RegionHosts.Example}'");
-        // A saved list without a name describes the default region, which a later run must not rename.
-        var isUnnamed = known.Length > 0 && given?.Contains("region=", StringComparison.Ordinal) == true
-            && !known.Split('\n').Any(line => line.Split('#')[0].Contains("region=", StringComparison.Ordinal));
-        return RegionHosts.Parse($"{known}\n{(isUnnamed ? "region=local" : "")}\n{given}");
+        var saved = Exists ? File.ReadAllText(GetPath(DescriptionName)) : "";
+        var region = DescriptionParser.Parse($"{saved}\n{given}");
+        if (new GeneratedFiles(path).Region is not { } name || name == region.Name) return region;
+        throw new UsageException(
+            $"region: The name of a region cannot change, because its usage is recorded under it. Use region={name}.");
     }
 
-    /// <summary>Writes the files that do not exist yet.</summary>
-    /// <returns>
-    /// The new hosts, and the existing files that were preserved but differ from the generated content.
-    /// </returns>
-    public (IReadOnlyList<string> Hosts, IReadOnlyList<string> Kept) Write(RegionHosts region)
+    public void Save(RegionDescription region) =>
+        AtomicFile.Write(GetPath(DescriptionName), $"{Head}\n{region.Format()}", AtomicFile.Readable);
+
+    /// <summary>Creates the secrets and certificates that the region lacks.</summary>
+    /// <param name="joinAuthority">The authority of the management service that the region joins, if given.</param>
+    /// <param name="renews">Whether to issue all certificates again.</param>
+    public void UpdateSecrets(RegionDescription region, FileInfo? joinAuthority, bool renews)
     {
-        ChangedDirectories.CreateAndFlush(path, OwnerOnlyDirectory);
-        ChangedDirectories.CreateAndFlush(GetPath("secrets"), OwnerOnlyDirectory);
-        var secrets = new RegionSecrets(GetPath("secrets"), region.IsJoining);
-        if (!File.Exists(GetPath(HostsName))) secrets.CreateInitialSecrets();
-        secrets.CreateSetupSecrets();
-        var settings = new HostSettings(region, secrets);
-        var (added, kept) = (new List<string>(), new List<string>());
-        foreach (var host in region.All)
+        var authority = joinAuthority is null ? null : ReadAuthority(joinAuthority);
+        ChangedDirectories.CreateAndFlush(path, OwnerOnly);
+        ChangedDirectories.CreateAndFlush(GetPath(RegionSecrets.DirectoryName), OwnerOnly);
+        var secrets = GetSecrets(region);
+        secrets.SaveStoreKeys();
+        if (!Exists) secrets.Create();
+        if (authority is not null) secrets.Write(RegionSecrets.JoinAuthorityName, authority);
+        if (region.UsesTls) new RegionAuthority(region, secrets, TimeProvider.System).Update(renews);
+    }
+
+    /// <summary>Generates all files.</summary>
+    /// <exception cref="UsageException">A generated file was edited.</exception>
+    public RegionChanges Generate(RegionDescription region)
+    {
+        var secrets = GetSecrets(region);
+        var generated = new GeneratedFiles(path);
+        var roles = (
+            from role in RegionDescription.Roles
+            from host in region.Hosts[role]
+            let files = new HostFiles(region, secrets, Own, host).Build(role)
+            let isNew = files.Count > 0 && !IsConfigured(role, host)
+            select (Role: role, Host: host, Files: files, IsNew: isNew)).ToList();
+        var all = roles.SelectMany(role => role.Files).DistinctBy(file => file.Key)
+            .Concat(new ProxyFiles(region, secrets).Build()).Concat(new ShellFiles(region, secrets).Build());
+        var (written, kept) = generated.Write(region.Name, all.ToDictionary());
+        ChangedDirectories.CreateAndFlush(GetPath(OwnSettings.DirectoryName), OwnerOnly);
+        if (!region.IsJoining && !File.Exists(GetPath(PlanName)))
+            AtomicFile.Write(GetPath(PlanName), Samples.Read(PlanName), AtomicFile.Readable);
+        var hadTls = generated.Previous.Any(name => Path.GetFileName(name) == HostSettings.CertificateName);
+        var changed = roles.Where(role => !role.IsNew && role.Files.Keys.Any(written.Contains));
+        return new(
+            [.. roles.Where(role => role.IsNew).Select(role => $"{role.Role} on {role.Host}")],
+            [.. changed.Select(role => role.Role).Distinct()], written, kept, hadTls != region.UsesTls);
+    }
+
+    // Without TLS, a database has no files, so it counts as configured once the region is.
+    private bool IsConfigured(string role, string host) => Path.Exists(GetPath(role switch
+    {
+        "database" => ShellFiles.VariablesName,
+        "queue" => $"{host}/rabbitmq",
+        _ => $"{host}/millrace/{role}.conf",
+    }));
+
+    // Copies only the certificates, because the file might also have a key.
+    private static string ReadAuthority(FileInfo file)
+    {
+        try
         {
-            if (!Directory.Exists(GetPath(host))) added.Add(host);
-            ChangedDirectories.CreateAndFlush(GetPath(host));
-            kept.AddRange(
-                settings.BuildFiles(host).Where(file => !WriteWithoutOverwrite($"{host}/{file.Key}", file.Value))
-                .Select(file => $"{host}/{file.Key}"));
+            return CertificateFiles.LoadAll(file.FullName).ExportCertificatePems();
         }
-        if (!region.IsJoining) WriteWithoutOverwrite("standard.json", HostSettings.ReadSample("standard.json"));
-        if (!WriteWithoutOverwrite("steps.sh", HostSettings.ReadSample(region.IsJoining ? "join.sh" : "steps.sh")))
-            kept.Add("steps.sh");
-        kept.AddRange(Proxies.Select(name => $"proxy/{name}").Where(
-            name => !WriteWithoutOverwrite(name, settings.BuildProxyConfig(Path.GetFileName(name)))));
-        // These two files are derived from the host list and are always regenerated.
-        AtomicFile.Write(GetPath(HostsName), Encoding.UTF8.GetBytes(FormatHostList(region)), Durability.Full);
-        AtomicFile.Write(GetPath("region.env"), Encoding.UTF8.GetBytes(FormatVariables(region)), Durability.Full);
-        return (added, kept);
-    }
-
-    // Writes the file if it does not exist. If it exists with different content, writes FILE.new and returns false.
-    private bool WriteWithoutOverwrite(string name, string text)
-    {
-        var file = GetPath(name);
-        ChangedDirectories.CreateAndFlush(Path.GetDirectoryName(file)!);
-        File.Delete(file + NewSuffix);
-        if (File.Exists(file) && File.ReadAllText(file) == text) return true;
-        var isNew = !File.Exists(file);
-        AtomicFile.Write(isNew ? file : file + NewSuffix, text.TrimEnd('\n'), GetFileMode(name));
-        return isNew;
-    }
-
-    // On the host, the millrace group must be able to read /etc/millrace. The RabbitMQ settings contain no secrets.
-    private static UnixFileMode GetFileMode(string name) => name.Contains("/millrace/", StringComparison.Ordinal)
-        ? AtomicFile.OwnerOnly | UnixFileMode.GroupRead
-        : AtomicFile.Readable;
-
-    private string GetPath(string name) => Path.Combine(path, name);
-
-    private static string FormatHostList(RegionHosts region)
-    {
-        var text = new StringBuilder(ListHead + '\n');
-        foreach (var role in Roles.Concat(Properties).Where(role => region.GetHosts(role).Count > 0))
-            text.Append(role).Append('=').AppendJoin(',', region.GetHosts(role)).Append('\n');
-        return text.ToString();
-    }
-
-    private static string FormatVariables(RegionHosts region)
-    {
-        var text = new StringBuilder(VariablesHead + '\n');
-        foreach (var role in Roles) Add(role, region.GetHosts(role));
-        foreach (var role in RolesWithFirstHost) Add(role + "_first", region.GetHosts(role).Take(1));
-        Add("queue_others", region.GetHosts("queue").Skip(1));
-        Add("millrace", region.Members);
-        Add("management", [region.Management]);
-        Add("region_name", [region.Region]);
-        Add("region_url", region.GetHosts("url"));
-        Add("region_store", [region.Store?.OriginalString ?? ""]);
-        Add("region_ledger", [region.Ledger?.OriginalString ?? ""]);
-        return text.ToString();
-
-        void Add(string name, IEnumerable<string> hosts) =>
-            text.Append(name).Append("='").AppendJoin(' ', hosts).Append("'\n");
+        catch (CryptographicException exception)
+        {
+            throw new UsageException($"--join-authority: '{file}' does not contain a certificate.", exception);
+        }
     }
 }

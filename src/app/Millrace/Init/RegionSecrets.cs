@@ -8,9 +8,10 @@ namespace Millrace.Init;
 /// The secrets of a region, stored one per file in a directory that only its owner can read. Each secret is generated
 /// once and never overwritten.
 /// </summary>
-/// <param name="isJoining">Whether the region uses the management service of an existing installation.</param>
-internal sealed class RegionSecrets(string folder, bool isJoining)
+internal sealed class RegionSecrets(string folder, RegionDescription region)
 {
+    public const string DirectoryName = "secrets";
+
     /// <summary>The user name for RabbitMQ and PostgreSQL.</summary>
     public const string User = "millrace";
 
@@ -23,86 +24,84 @@ internal sealed class RegionSecrets(string folder, bool isJoining)
     /// <summary>The file name of the feed credential that management issues for a region record.</summary>
     public const string FeedCredentialName = "feed.credential";
 
+    public const string RabbitUserName = "rabbit.user";
+    public const string RabbitName = "rabbit.password";
+    public const string PostgresName = "postgres.password";
+
+    /// <summary>The file name of the authority of a database whose certificate the region did not issue.</summary>
+    public const string DatabaseAuthorityName = "database-authority.pem";
+
+    /// <summary>The file name of the authority of the management service that the region has joined.</summary>
+    public const string JoinAuthorityName = "management-authority.pem";
+
     private const int Bytes = 32;
+    private const string StoreKeysName = "store.keys";
     private const string KeyIdVariable = "AWS_ACCESS_KEY_ID";
     private const string KeyVariable = "AWS_SECRET_ACCESS_KEY";
 
-    /// <summary>The secret shared by edges and workers. Has two lines during rotation.</summary>
-    public string Region { get; } = GetOrCreateMultiline(folder, RegionName);
+    /// <summary>The name of the file with which edges and webhook senders read the feed.</summary>
+    public string FeedName => region.IsJoining || Has(FeedCredentialName) ? FeedCredentialName : FeedSecretName;
 
-    /// <summary>
-    /// The name of the file with which edges and webhook senders read the feed. A directory written by release 0.2 has
-    /// no feed secret, and its management service accepts the region secret instead.
-    /// </summary>
-    public string FeedName => isJoining || File.Exists(Path.Combine(folder, FeedCredentialName))
-        ? FeedCredentialName
-        : File.Exists(Path.Combine(folder, FeedSecretName)) ? FeedSecretName : RegionName;
-
-    /// <summary>The content of that file, or null if management has not issued the credential yet.</summary>
-    public string? Feed =>
-        File.Exists(Path.Combine(folder, FeedName)) ? File.ReadAllText(Path.Combine(folder, FeedName)).Trim() : null;
-
-    /// <summary>The RabbitMQ password of <see cref="User"/>.</summary>
-    public string Rabbit { get; } = GetOrCreate(folder, "rabbit.password");
-
-    /// <summary>The PostgreSQL password of <see cref="User"/>.</summary>
-    public string Postgres => GetOrCreate(folder, "postgres.password");
-
-    /// <summary>
-    /// The credentials for the object store and the ledger, as lines of an environment file. Null if none were given,
-    /// in which case the machines authenticate with their instance role.
-    /// </summary>
-    public string? Store { get; } = GetOrSaveStoreKeys(Path.Combine(folder, "store.keys"));
-
-    /// <summary>
-    /// Generates the secrets of a new installation. If these files are missing later, they are not generated again,
-    /// because the running management service would not match them.
-    /// </summary>
-    public void CreateInitialSecrets()
+    /// <summary>The name of the file of management's authority, or null if it has none or a public one.</summary>
+    public string? ManagementAuthority
     {
-        if (isJoining) return;
-        GetOrCreate(folder, "seal");
-        GetOrCreate(folder, FeedSecretName);
+        get
+        {
+            if (region.IsJoining) return Has(JoinAuthorityName) ? JoinAuthorityName : null;
+            return region.UsesTls ? HostSettings.AuthorityName : null;
+        }
     }
 
-    /// <summary>Generates the remaining secrets, which only the setup commands use.</summary>
-    public void CreateSetupSecrets()
+    public string GetPath(string name) => Path.Combine(folder, name);
+
+    public bool Has(string name) => File.Exists(GetPath(name));
+
+    /// <summary>Returns the whole text of a file. A secret has two lines during its rotation.</summary>
+    /// <exception cref="InvalidDataException">The file is missing or empty.</exception>
+    public string Read(string name) => Has(name) && File.ReadAllText(GetPath(name)).Trim() is { Length: > 0 } text
+        ? text
+        : throw new InvalidDataException(
+            $"The file '{GetPath(name)}' is missing or empty. Copy it from a host or from a backup.");
+
+    public void Write(string name, string text) => AtomicFile.Write(GetPath(name), text, AtomicFile.OwnerOnly);
+
+    /// <summary>
+    /// Returns the credentials for the object store and the ledger. Without any, the machines authenticate with their
+    /// instance role.
+    /// </summary>
+    public IEnumerable<RoleSetting> ReadStoreKeys() =>
+        Has(StoreKeysName) ? RoleFiles.ReadEnvironment(GetPath(StoreKeysName)) : [];
+
+    /// <summary>
+    /// Generates the secrets of a new region. If one is missing later, it is not generated again, because the running
+    /// hosts would not match it.
+    /// </summary>
+    public void Create()
     {
-        GetOrCreate(folder, "erlang.cookie");
-        if (isJoining) return;
-        WriteIfMissing(Path.Combine(folder, "postgres.sql"), $"""
-            CREATE ROLE {User} LOGIN PASSWORD '{Postgres}';
+        string[] names = [RegionName, RabbitName, "erlang.cookie"];
+        if (!region.IsJoining) names = [.. names, FeedSecretName, PostgresName, "seal"];
+        foreach (var name in names)
+            WriteIfMissing(name, RandomNumberGenerator.GetHexString(2 * Bytes, lowercase: true));
+        if (region.IsJoining) return;
+        WriteIfMissing("postgres.sql", $"""
+            CREATE ROLE {User} LOGIN PASSWORD '{Read(PostgresName)}';
             CREATE DATABASE {User} OWNER {User};
             ALTER SYSTEM SET listen_addresses = '*';
             """);
     }
 
-    private static string GetOrCreate(string folder, string name)
-    {
-        var path = Path.Combine(folder, name);
-        WriteIfMissing(path, RandomNumberGenerator.GetHexString(2 * Bytes, lowercase: true));
-        return AtomicFile.Read(path)
-            ?? throw new InvalidDataException($"The file '{path}' is empty. Delete it to generate a new secret.");
-    }
-
-    private static string GetOrCreateMultiline(string folder, string name)
-    {
-        GetOrCreate(folder, name);
-        return File.ReadAllText(Path.Combine(folder, name)).Trim();
-    }
-
-    private static void WriteIfMissing(string path, string text)
-    {
-        if (!File.Exists(path)) AtomicFile.Write(path, text, AtomicFile.OwnerOnly);
-    }
-
-    private static string? GetOrSaveStoreKeys(string path)
+    /// <summary>Saves the AWS credentials of the environment, unless the region already has some.</summary>
+    public void SaveStoreKeys()
     {
         var (id, key) = (ReadVariable(KeyIdVariable), ReadVariable(KeyVariable));
         if ((id is null) != (key is null))
             throw new UsageException($"Set both {KeyIdVariable} and {KeyVariable}, or neither.");
-        if (id is not null) WriteIfMissing(path, $"{KeyIdVariable}={id}\n{KeyVariable}={key}");
-        return File.Exists(path) ? File.ReadAllText(path).Trim() : null;
+        if (id is not null) WriteIfMissing(StoreKeysName, $"{KeyIdVariable}={id}\n{KeyVariable}={key}");
+    }
+
+    private void WriteIfMissing(string name, string text)
+    {
+        if (!Has(name)) Write(name, text);
     }
 
     // Accept only characters that need no quoting in a systemd environment file.

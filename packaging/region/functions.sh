@@ -1,0 +1,55 @@
+# shellcheck shell=sh
+# shellcheck disable=SC2029,SC2154 # the variables above are meant to expand on this machine
+
+# send HOST [DIRECTORY]: copies HOST/millrace, or another directory, to the host's /etc, for the group of that name.
+send() (
+  directory=${2:-millrace}
+  [ -d "$1/$directory" ] || { echo "send: $PWD/$1/$directory does not exist" >&2; exit 1; }
+  tar -C "$1" -c --mode=g+rX "$directory" |
+    ssh root@"$1" "tar -x --no-same-owner --no-overwrite-dir -C /etc && chgrp -R $directory /etc/$directory"
+)
+
+# configure_database HOST: makes PostgreSQL use the host's certificate, if the region has issued one for it.
+configure_database() {
+  [ -d "$1/postgres" ] || return 0
+  send "$1" postgres &&
+    ssh root@"$1" 'cd / && runuser -u postgres -- psql -q -o /dev/null -v ON_ERROR_STOP=1' <"$1/postgres/tls.sql"
+}
+
+# deploy ROLE…: sends the files of the roles, and restarts one host at a time. Stops at a host that does not recover.
+deploy() (
+  [ $# != 0 ] || { echo 'deploy: name roles: database, queue, manage, worker, edge, webhooks or bill' >&2; exit 1; }
+  wait_for() {
+    tries=0
+    until reason=$("$@" 2>&1); do
+      tries=$((tries + 1))
+      [ $tries -lt 120 ] || { echo "deploy: stopped at $host: $reason" >&2; exit 1; }
+      sleep 1
+    done
+  }
+  # restart_all HOSTS SCHEME PORT
+  restart_all() {
+    for host in $1; do
+      send "$host" && ssh -n root@"$host" "systemctl restart millrace-$role" || exit
+      wait_for millrace health --server "$2://$host:$3"
+      echo "$role on $host is ready"
+    done
+  }
+  for role; do
+    case $role in
+      database) for host in $database $database_others; do configure_database "$host" || exit; done ;;
+      queue)
+        for host in $queue; do
+          [ -z "$queue_others" ] || wait_for ssh -n root@"$host" 'rabbitmq-queues check_if_node_is_quorum_critical'
+          send "$host" rabbitmq && ssh -n root@"$host" 'systemctl restart rabbitmq-server' || exit
+          echo "$role on $host is ready"
+        done ;;
+      manage) restart_all "$manage" "$region_scheme" 9300 ;;
+      worker) restart_all "$worker" http 9100 ;;
+      edge) restart_all "$edge" http 8080 ;;
+      webhooks) restart_all "$webhooks" http 9200 ;;
+      bill) restart_all "$bill" http 9400 ;;
+      *) echo "deploy: '$role' is not a role" >&2; exit 1 ;;
+    esac
+  done
+)
