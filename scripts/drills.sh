@@ -41,7 +41,7 @@ drills() {
       kernel-kill) bench/run death --deaths 100 ;;
       poison) drill_tests '*FaultTests' ;;
       stop) drill_tests '*EndTests' ;;
-      docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md ;;
+      docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md drills/machines/tenant.md ;;
       upgrade) upgrade_drill 0.7 7cb7319a ;;
       *) die "'$name' cannot be combined with these drills; run it separately" ;;
     esac
@@ -82,7 +82,7 @@ build_harness() {
 prepare_machines() {
   [ "$(id -u)" = 0 ] || die "this drill creates namespaces; run it as root"
   want_sandbox; want_engines; want_postgres; want_swift; want_node; want_nemesis
-  want rclone rclone; want caddy caddy; want nginx nginx-light; install_missing
+  want rclone rclone; want caddy caddy; want nginx nginx-light; want tcpdump tcpdump; install_missing
   fetch_swift; dynalite
   build_packaged
 }
