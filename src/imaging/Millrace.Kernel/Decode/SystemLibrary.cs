@@ -3,8 +3,10 @@ using System.Runtime.InteropServices;
 namespace Millrace.Kernel.Decode;
 
 /// <summary>Loads a shared library that the operator may have installed.</summary>
-internal static class SystemLibrary
+internal static partial class SystemLibrary
 {
+    private const int Lazy = 1;
+
     private static readonly Dictionary<string, nint> Bound = [];
 
     /// <summary>Makes the imports from a name refer to a loaded library, whose file name varies by version.</summary>
@@ -24,20 +26,15 @@ internal static class SystemLibrary
     /// </exception>
     public static nint Load(params IEnumerable<string> names)
     {
+        // The runtime resolves an import at its first call, which clears the error of the dynamic linker.
+        // NativeLibrary.Load therefore loses the cause of its first failure.
+        _ = dlerror();
         string? problem = null;
         foreach (var name in names)
         {
-            try
-            {
-                return NativeLibrary.Load(name);
-            }
-            catch (DllNotFoundException exception)
-            {
-                // The last line of the message is the error of the dynamic linker.
-                var cause = exception.Message.Trim().Split('\n')[^1];
-                if (!cause.Contains(name + ": cannot open shared object file", StringComparison.Ordinal))
-                    problem ??= cause;
-            }
+            if (dlopen(name, Lazy) is not 0 and var library) return library;
+            var cause = Marshal.PtrToStringUTF8(dlerror())!;
+            if (!cause.Contains(name + ": cannot open shared object file", StringComparison.Ordinal)) problem ??= cause;
         }
         return problem is null ? 0 : throw new DllNotFoundException(problem);
     }
@@ -52,4 +49,10 @@ internal static class SystemLibrary
             $"Version {version} is too {(version < oldest ? "old" : "new")}; "
             + $"install a version from {oldest} and below {tooNew}.");
     }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint dlopen(string name, int flags);
+
+    [LibraryImport("libc")]
+    private static partial nint dlerror();
 }
