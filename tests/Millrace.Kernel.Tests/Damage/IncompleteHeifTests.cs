@@ -34,19 +34,59 @@ public sealed class IncompleteHeifTests(Kernels kernels, VideoKernels withFFmpeg
         await AssertKeptAsync(damaged);
     }
 
-    // dav1d decodes most of these files to noise, whereas libvips leaves the tile blank.
+    // dav1d before 1.4 decodes most of these files to noise, whereas libvips leaves the tile blank.
     [Theory]
     [InlineData(30)]
     [InlineData(55)]
     [InlineData(80)]
-    public async Task AvifGrid_WithNoiseInATile_IsDamagedInLibvips(int percent)
+    public async Task AvifGrid_WithNoiseInATile_IsDamaged(int percent)
     {
         var avif = Encoders.Avif([Photo], "--min 5 --max 10 -y 420 -g 2x1");
         new Random(percent).NextBytes(avif.AsSpan(avif.Length * percent / 100, 400));
 
-        var outcome = await kernels.TryAsync(avif, "format=png");
+        await AssertVerdictAsync(Verdicts.Damaged, avif);
+    }
 
-        Assert.Equal(ConversionFailure.Damaged, outcome.Failure);
+    [Theory]
+    [InlineData(12)]
+    [InlineData(300)]
+    [InlineData(4000)]
+    public async Task Avif_WithZeroedEnd_IsDamaged(int zeros)
+    {
+        var avif = Encoders.Avif([Photo], "--min 15 --max 20 -y 420");
+        avif.AsSpan(^zeros).Clear();
+
+        await AssertVerdictAsync(Verdicts.Damaged, avif);
+    }
+
+    [Fact]
+    public async Task Avif_WithFlippedBit_HasOneVerdict()
+    {
+        var avif = Encoders.Avif([Photo], "--min 15 --max 20 -y 420");
+
+        await AssertAgreementAsync(avif, file => kernels.TryAsync(file, "width=40&format=jpeg"));
+    }
+
+    [Fact]
+    public async Task AnimatedAvif_WithFlippedBit_IsDamaged()
+    {
+        var avif = Encoders.Avif([Photo.Crop(0, 0, 96, 64), Photo.Crop(150, 120, 96, 64)], "--min 15 --max 20 -y 420");
+
+        foreach (var distance in (int[])[100, 200, 300, 400, 500, 600])
+        {
+            var damaged = avif.ToArray();
+            damaged[^distance] ^= 0x10;
+
+            Assert.Equal(ConversionFailure.Damaged, (await kernels.TryAsync(damaged, "format=webp")).Failure);
+        }
+    }
+
+    [Fact]
+    public async Task Heic_WithFlippedBit_HasOneVerdict_IfVideoIsEnabled()
+    {
+        var heic = Encoders.Heic(Photo.Encode(MagickFormat.Png24), "-q", "40");
+
+        await AssertAgreementAsync(heic, file => withFFmpeg.TryAsync(file, "width=40&format=jpeg"));
     }
 
     [Theory]
@@ -114,12 +154,28 @@ public sealed class IncompleteHeifTests(Kernels kernels, VideoKernels withFFmpeg
         return image.ToByteArray(format);
     }
 
+    // Flips one bit of the coded data at a time. PNG output never takes the fast path.
+    private async Task AssertAgreementAsync(byte[] file, Func<byte[], Task<ConversionOutcome>> convert)
+    {
+        const int Flips = 24;
+        var (random, start, failures) = (new Random(8), file.AsSpan().IndexOf("mdat"u8) + 4, 0);
+        for (var i = 0; i < Flips; i++)
+        {
+            var damaged = file.ToArray();
+            damaged[random.Next(start, file.Length)] ^= (byte)(1 << random.Next(8));
+
+            var expected = Verdicts.Describe(await kernels.TryAsync(damaged, "width=40&format=png"));
+
+            Assert.Equal(expected, Verdicts.Describe(await convert(damaged)));
+            if (expected != Verdicts.Accepted) failures++;
+        }
+        Assert.InRange(failures, 5, Flips);
+    }
+
     private async Task AssertVerdictAsync(string expected, byte[] file)
     {
         Assert.All(await Verdicts.CollectAsync(kernels, file), verdict => Assert.Equal(expected, verdict.Value));
-        var outcome = await withFFmpeg.TryAsync(file, "width=16&format=jpeg");
-        outcome.Image?.Dispose();
-        Assert.Equal(expected, outcome.Failure?.ToString() ?? Verdicts.Accepted);
+        Assert.Equal(expected, Verdicts.Describe(await withFFmpeg.TryAsync(file, "width=16&format=jpeg")));
     }
 
     private async Task AssertKeptAsync(byte[] file)

@@ -41,7 +41,8 @@ internal static class Verdicts
         return verdicts;
     }
 
-    private static string Describe(ConversionOutcome outcome)
+    /// <summary>Returns the verdict, and disposes the result.</summary>
+    public static string Describe(ConversionOutcome outcome)
     {
         outcome.Image?.Dispose();
         return outcome.Failure?.ToString() ?? Accepted;

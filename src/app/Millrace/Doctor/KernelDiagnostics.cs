@@ -62,7 +62,7 @@ internal static class KernelDiagnostics
         var missing = OptionalCodec.All
             .Where(codec => codec.IsAccelerator && !build.Contains(codec.Library, StringComparison.Ordinal))
             .Select(codec => $"; for faster {codec.Format.Title()} {(codec.IsEncoder ? "output" : "input")}, install "
-                + codec.Library);
+                + codec.Library + (codec.OldestVersion is { } version ? $" {version} or later" : ""));
         return string.Concat(missing);
     }
 

@@ -29,8 +29,9 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     public static OptionalCodec VideoInput { get; } = new("Video input", "libavformat", ImageFormat.Mp4, false);
 
     public static OptionalCodec FastAvifInput { get; } =
-        new("Fast AVIF input", "libdav1d", ImageFormat.Avif, false) { IsAccelerator = true };
+        new("Fast AVIF input", "libdav1d", ImageFormat.Avif, false) { IsAccelerator = true, OldestVersion = "1.4" };
 
+    /// <summary>Also decodes AVIF if <see cref="FastAvifInput"/> is missing.</summary>
     public static OptionalCodec FastAvifOutput { get; } =
         new("Fast AVIF output", "libaom", ImageFormat.Avif, true) { IsAccelerator = true };
 
@@ -51,6 +52,9 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
 
     /// <summary>Whether the format also works without this codec, but more slowly.</summary>
     public bool IsAccelerator { get; private init; }
+
+    /// <summary>The first usable version, if distributions have older ones that a kernel ignores.</summary>
+    public string? OldestVersion { get; private init; }
 
     /// <summary>Returns the text of a frame that precedes the hello frame and announces a codec.</summary>
     /// <param name="codec">The codec that the kernel loads next, or null if it has finished loading one.</param>

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
@@ -19,19 +20,32 @@ internal static class Accelerators
     /// <param name="loadIfNeeded">Runs the action that loads and tests a codec, unless the codec is not needed.</param>
     public static void Load(Func<ImageFormat, byte[]> getSample, Action<OptionalCodec, Action> loadIfNeeded)
     {
-        LoadDecoder(OptionalCodec.FastAvifInput, Dav1dDecoder.Load, () => Dav1dDecoder.Version, HeifSource.Open);
+        loadIfNeeded(OptionalCodec.FastAvifInput, () =>
+        {
+            Dav1dDecoder.Load();
+            if (Dav1dDecoder.Version is not null) Confirm(OptionalCodec.FastAvifInput, CanDecode(Dav1dDecoder.Decode));
+        });
         LoadDecoder(OptionalCodec.FastHeicInput, De265Decoder.Load, () => De265Decoder.Version, HeifSource.Open);
         LoadDecoder(OptionalCodec.FastWebp, LoadWebp, () => WebpLibrary.Version, WebpSource.Open);
         loadIfNeeded(OptionalCodec.FastAvifOutput, () =>
         {
             AomEncoder.Load();
-            if (AomEncoder.Version is not null) Confirm(OptionalCodec.FastAvifOutput, CanEncode());
+            if (AomEncoder.Version is null) return;
+            Confirm(OptionalCodec.FastAvifOutput, CanEncode() && CanDecode(AomDecoder.Decode));
         });
         loadIfNeeded(OptionalCodec.FastPng, () =>
         {
             DeflateLibrary.Load();
             if (DeflateLibrary.IsInstalled) Confirm(OptionalCodec.FastPng, CanRestore(CodecSamples.Heic));
         });
+
+        bool CanDecode(Func<IEnumerable<ReadOnlyMemory<byte>>, long, TileConsumer, bool> decode)
+        {
+            var sample = getSample(ImageFormat.Avif);
+            var header = HeaderProbe.Read(sample).Value!;
+            var data = HeifImage.Read(sample, header)!.Tiles[0].Data;
+            return decode([data], header.PixelsPerFrame, tile => (tile.Width, tile.Bits) == (header.Width, 8));
+        }
 
         void LoadDecoder(
             OptionalCodec codec, Action load, Func<Version?> version, Func<byte[], ImageHeader, IPlanarSource?> open) =>

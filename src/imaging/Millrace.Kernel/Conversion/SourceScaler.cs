@@ -42,7 +42,9 @@ internal sealed class SourceScaler(SourceFile file, ImageLimits limits, DecodeCa
         IsGraphic = file.Pixels is null && ContentHeuristics.IsGraphic(file.Bytes.Length, Header),
         Rejection = keepsDamaged ? RouteReason.SourceFile : RouteReason.None,
         Frames = Math.Min(Header.Frames, transform.GetMaxOutputFrames(Header.Format)),
-        HasDecoder = OptionalCodecs.Accelerators.Any(codec => !codec.IsEncoder && codec.Format == Header.Format),
+        HasDecoder = Header.Format == ImageFormat.Avif
+            ? Av1Decoder.IsAvailable
+            : OptionalCodecs.Accelerators.Any(codec => codec.Format == Header.Format),
         HasAvifEncoder = OptionalCodecs.IsWorking(OptionalCodec.FastAvifOutput),
         HasAvifTuning = AomEncoder.HasTuning,
         AvifQualityMax = AomEncoder.QualityMax,

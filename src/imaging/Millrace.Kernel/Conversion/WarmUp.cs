@@ -3,8 +3,6 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
-using Millrace.Imaging.Formats.Heif;
-using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.KernelProtocol;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
@@ -119,10 +117,7 @@ internal static class WarmUp
     private static void LoadVideo(Converter converter)
     {
         FFmpegLibrary.Load();
-        if (!VideoRequests.IsAvailable) return;
-        Convert(converter, CodecSamples.Webm, [], "format=jpeg");
-        var heic = CodecSamples.Heic;
-        HevcDecoder.Test(HeifImage.Read(heic, HeaderProbe.Read(heic).Value!)!.Tiles[0]);
+        if (VideoRequests.IsAvailable) Convert(converter, CodecSamples.Webm, [], "format=jpeg");
     }
 
     private static void Decode(Converter converter, ImageFormat format, byte[] sample)

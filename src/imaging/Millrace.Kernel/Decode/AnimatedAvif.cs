@@ -2,22 +2,21 @@ using System.Runtime.InteropServices;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Probing;
-using Millrace.Imaging.KernelProtocol;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Decodes animated AVIF with dav1d. libvips reads only the still image.</summary>
+/// <summary>Decodes animated AVIF. libvips reads only the still image.</summary>
 internal static class AnimatedAvif
 {
     /// <summary>Decodes frames to an <see cref="AnimationFile"/>.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public static SourceFile Decode(byte[] bytes, ImageHeader header, FrameRange frames)
     {
-        if (!OptionalCodecs.IsWorking(OptionalCodec.FastAvifInput))
+        if (!Av1Decoder.IsAvailable)
         {
             throw ImageDecodeException.Unsupported(
-                "Animated AVIF needs the dav1d library, which the operator must install. Without it, request only the "
-                + "first frame.");
+                "Animated AVIF needs libaom, or dav1d 1.4 or later, which the operator must install. Without them, "
+                + "request only the first frame.");
         }
         var (color, alpha) = (AvifTrack.Read(bytes, false, frames.End)!, AvifTrack.Read(bytes, true, frames.End));
         var (declared, isPremultiplied) = (HeaderProbe.ReadAvifCodePoints(bytes), HeifItems.IsPremultiplied(bytes));
@@ -31,7 +30,7 @@ internal static class AnimatedAvif
         void Decode(AvifTrack track, Action<DecodedTile, int> write)
         {
             var frame = 0;
-            var isDecoded = Dav1dDecoder.Decode(track.Samples, header.PixelsPerFrame, isStrict: false, picture =>
+            var isDecoded = Av1Decoder.Decode(track.Samples, header.PixelsPerFrame, picture =>
             {
                 if ((picture.Width, picture.Height) != (header.Width, header.Height)) return false;
                 if (frame >= frames.First) write(picture, frame);

@@ -13,7 +13,7 @@ internal static class AvifGrid
         file.Header.Format == ImageFormat.Avif && AvifTiles.Exist(file.Bytes)
         && !(transform.Thumbnail && HeifItems.HasThumbnail(file.Bytes));
 
-    /// <summary>Decodes each tile on its own. dav1d would be faster, but accepts some that libvips rejects.</summary>
+    /// <summary>Decodes each tile on its own.</summary>
     /// <exception cref="NetVips.VipsException">A tile is damaged.</exception>
     public static void Verify(byte[] bytes)
     {

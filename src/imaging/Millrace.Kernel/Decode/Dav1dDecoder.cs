@@ -3,35 +3,36 @@ using Millrace.Imaging.Formats.Heif;
 
 namespace Millrace.Kernel.Decode;
 
-/// <summary>Decodes AV1 pictures with the system's dav1d, version 1.x (dav1d.h).</summary>
+/// <summary>Decodes AV1 pictures with the system's dav1d, version 1.4 or later (dav1d.h).</summary>
 internal static unsafe class Dav1dDecoder
 {
     // The structures have about 100 to 300 bytes, depending on the version.
     private const int StructureWords = 128;
     private const int TryAgain = -11;
 
-    private static readonly Version NarrowFieldsSince = new(1, 3);
+    // Earlier versions do not check how a tile ends, and decode most corrupt data to noise.
+    private static readonly Version StrictSince = new(1, 4);
 
     private static nint Library;
 
-    /// <summary>The library's version, or null if it is not installed. Set by <see cref="Load"/>.</summary>
+    /// <summary>The library's version, or null if it is missing or too old. Set by <see cref="Load"/>.</summary>
     public static Version? Version { get; private set; }
 
     /// <summary>Loads the library if it is installed.</summary>
     /// <exception cref="NotSupportedException">The version is not supported.</exception>
     public static void Load()
     {
-        Library = SystemLibrary.Load("libdav1d.so.7", "libdav1d.so.6");
+        Library = SystemLibrary.Load("libdav1d.so.7");
         if (Library == 0) return;
         var text = Marshal.PtrToStringUTF8(((delegate* unmanaged<nint>)Find("dav1d_version"))())!;
-        Version = Version.Parse(text.Split('-')[0]);
-        SystemLibrary.CheckVersion(Version, new(1, 0), new(2, 0));
+        var version = Version.Parse(text.Split('-')[0]);
+        if (version < StrictSince) return;
+        SystemLibrary.CheckVersion(version, StrictSince, new(2, 0));
+        Version = version;
     }
 
-    /// <summary>Decodes consecutive frames. Returns false if one is corrupt, too large or rejected.</summary>
-    /// <param name="isStrict">Whether a frame must end properly, as libaom requires. Needs version 1.4.</param>
-    public static bool Decode(
-        IEnumerable<ReadOnlyMemory<byte>> frames, long pixelsMax, bool isStrict, TileConsumer consumer)
+    /// <inheritdoc cref="Av1Decoder.Decode"/>
+    public static bool Decode(IEnumerable<ReadOnlyMemory<byte>> frames, long pixelsMax, TileConsumer consumer)
     {
         var memory = stackalloc long[3 * StructureWords];
         var settings = (Settings*)memory;
@@ -40,7 +41,7 @@ internal static unsafe class Dav1dDecoder
         ((delegate* unmanaged<Settings*, void>)Find("dav1d_default_settings"))(settings);
         (settings->Threads, settings->FrameDelayMax, settings->AllLayers, settings->Logger) = (1, 1, 0, 0);
         settings->PixelsMax = (uint)Math.Min(pixelsMax, uint.MaxValue);
-        settings->IsStrict = isStrict ? 1 : 0;
+        settings->IsStrict = 1;
         nint context = 0;
         if (((delegate* unmanaged<nint*, Settings*, int>)Find("dav1d_open"))(&context, settings) != 0) return false;
         try
@@ -79,7 +80,7 @@ internal static unsafe class Dav1dDecoder
         [(picture->Y, picture->LumaStride), (picture->Cb, picture->ChromaStride), (picture->Cr, picture->ChromaStride)],
         new CodePoints(
             picture->Sequence->Primaries, picture->Sequence->Transfer, picture->Sequence->Matrix,
-            (Version < NarrowFieldsSince ? picture->Sequence->WideRange : picture->Sequence->NarrowRange) != 0),
+            picture->Sequence->Range != 0),
         picture->Bits);
 
     private static nint Find(string name) => NativeLibrary.GetExport(Library, name);
@@ -101,8 +102,7 @@ internal static unsafe class Dav1dDecoder
         [FieldOffset(16)] public int Primaries;
         [FieldOffset(20)] public int Transfer;
         [FieldOffset(24)] public int Matrix;
-        [FieldOffset(33)] public byte NarrowRange;
-        [FieldOffset(36)] public int WideRange;
+        [FieldOffset(33)] public byte Range;
     }
 
     [StructLayout(LayoutKind.Explicit)]

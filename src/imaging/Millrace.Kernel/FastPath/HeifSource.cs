@@ -3,13 +3,10 @@ using Millrace.Imaging.Formats.Heif;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
-using Millrace.Kernel.Video;
 
 namespace Millrace.Kernel.FastPath;
 
-/// <summary>
-/// An opaque 8-bit AVIF or HEIC with the BT.601 matrix, which dav1d, FFmpeg or libde265 decodes tile by tile.
-/// </summary>
+/// <summary>An opaque 8-bit AVIF or HEIC with the BT.601 matrix, which is decoded tile by tile.</summary>
 internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage image) : IPlanarSource
 {
     // The smoothing filters of HEVC take a fifth of the decoding time. Their effect is invisible after this reduction,
@@ -55,27 +52,12 @@ internal sealed class HeifSource(byte[] bytes, ImageHeader header, HeifImage ima
             assembler?.Dispose();
         }
 
-        bool Decode(HeifTile tile, TileConsumer consumer) =>
-            header.Format == ImageFormat.Avif ? Dav1dDecoder.Decode([tile.Data], pixelsMax, isStrict: true, consumer)
-            : DecodeHevc(tile, skipsFilters, pixelsMax, consumer);
+        bool Decode(HeifTile tile, TileConsumer consumer) => header.Format == ImageFormat.Avif
+            ? Av1Decoder.Decode([tile.Data], pixelsMax, consumer)
+            : De265Decoder.Decode(tile, skipsFilters, consumer);
 
         bool Add(DecodedTile tile) =>
             tile.Bits == 8 && (assembler ??= CreateAssembler(tile, framing))?.Add(tile) == true;
-    }
-
-    // FFmpeg does not report a slice that ends early, so libde265 decides if there is a sign of one. A slice never ends
-    // with a zero byte.
-    private static bool DecodeHevc(HeifTile tile, bool skipsFilters, long pixelsMax, TileConsumer consumer)
-    {
-        if (!HevcDecoder.IsWorking || tile.Data.Span is [.., 0])
-            return De265Decoder.Decode(tile, skipsFilters, consumer);
-        var isDoubtful = false;
-        var isConsumed = HevcDecoder.Decode(tile, skipsFilters, pixelsMax, decoded =>
-        {
-            isDoubtful = HevcDecoder.HasBlankBlock(decoded);
-            return !isDoubtful && consumer(decoded);
-        });
-        return isDoubtful ? De265Decoder.Decode(tile, skipsFilters, consumer) : isConsumed;
     }
 
     // Checks the declared depth, so that deep images are not decoded twice.

@@ -96,9 +96,6 @@ internal static unsafe partial class FFmpegLibrary
     public static partial Packet* av_packet_alloc();
 
     [LibraryImport(Codec)]
-    public static partial int av_new_packet(Packet* packet, int size);
-
-    [LibraryImport(Codec)]
     public static partial void av_packet_unref(Packet* packet);
 
     [LibraryImport(Codec)]

@@ -16,8 +16,7 @@ internal static class VideoRequests
 
     /// <summary>Describes FFmpeg for <see cref="KernelHello.Build"/>, if it is in use.</summary>
     public static string DescribeBuild() =>
-        (IsAvailable ? $"; {OptionalCodec.VideoInput.Library} {FFmpegLibrary.Version}" : "")
-        + (HevcDecoder.IsWorking ? "; FFmpeg for HEIC" : "");
+        IsAvailable ? $"; {OptionalCodec.VideoInput.Library} {FFmpegLibrary.Version}" : "";
 
     public static bool IsAvailable =>
         FFmpegLibrary.Version is not null && !OptionalCodecs.IsDisabled(ImageFormat.Mp4, isEncoder: false);
