@@ -143,6 +143,9 @@ public sealed class VideoTests(VideoKernels kernels, Kernels withoutVideo) : ICl
     [InlineData("mp4", "yuv420p", H264 + " -flags +ildct+ilme -crf 8")]
     [InlineData("mov", "yuv422p10le", "-c:v prores_ks -flags +ildct")]
     [InlineData("mkv", "yuv420p", "-c:v mpeg4 -flags +ildct+ilme -q:v 2")]
+    // Only the container of these is marked.
+    [InlineData("mov", "yuv422p10le", "-c:v prores_ks -field_order tt")]
+    [InlineData("webm", "yuv444p", "-c:v libvpx-vp9 -lossless 1 -deadline realtime -field_order tt")]
     public async Task Convert_InterlacedVideo_ShowsOneField(string container, string pixels, string options)
     {
         var moving = $"smptebars=160x96:r=50:d=1.2,scroll=h=0.1,format={pixels}";

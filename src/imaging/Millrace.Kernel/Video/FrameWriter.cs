@@ -31,7 +31,9 @@ internal static unsafe class FrameWriter
         var pixelBytes = isDeep ? 2 * bands : bands;
         var stride = ((width * pixelBytes / RowSlack) + 2) * RowSlack;
         using var pixels = SourceFile.CreateBuffer((long)stride * height);
-        fixed (byte* start = pixels.Span) Convert(frame, color, start, stride, (width, height), format);
+        // Of an interlaced frame, only the even rows are used. Otherwise, anything that moves would be combed.
+        var step = frame->IsInterlaced || track.IsInterlaced ? 2 : 1;
+        fixed (byte* start = pixels.Span) Convert(frame, step, color, start, stride, (width, height), format);
         var grid = new PixelGrid(width, height, 0, pixelBytes, stride).Apply(track.Geometry);
         var notes = new EmbeddedMetadata { Coding = ((byte)color.Primaries, (byte)color.Transfer) };
         return SourceFile.FromRows(
@@ -39,10 +41,8 @@ internal static unsafe class FrameWriter
     }
 
     private static void Convert(
-        Frame* frame, FrameColor color, byte* pixels, int stride, (int Width, int Height) size, int format)
+        Frame* frame, int step, FrameColor color, byte* pixels, int stride, (int Width, int Height) size, int format)
     {
-        // Of an interlaced frame, only the even rows are used. Otherwise, anything that moves would be combed.
-        var step = frame->IsInterlaced ? 2 : 1;
         var height = (frame->Height + step - 1) / step;
         var sourceStrides = stackalloc int[PlanesMax];
         for (var i = 0; i < PlanesMax; i++) sourceStrides[i] = step * ((int*)((nint)frame + Frame.StridesAt))[i];

@@ -11,6 +11,7 @@ internal readonly ref struct MatroskaTrack(ReadOnlySpan<byte> entry)
     private const long TrackNumber = 0xD7;
     private const long TrackType = 0x83;
     private const long Video = 0xE0;
+    private const long FlagInterlaced = 0x9A;
     private const long PixelWidth = 0xB0;
     private const long PixelHeight = 0xBA;
     private const long DisplayWidth = 0x54B0;
@@ -58,6 +59,7 @@ internal readonly ref struct MatroskaTrack(ReadOnlySpan<byte> entry)
         {
             Geometry = ToGeometry(Find(video, Projection)),
             HasAlpha = FindNumber(video, AlphaMode) == 1,
+            IsInterlaced = FindNumber(video, FlagInterlaced) == 1,
             MayBeHdr = VideoCodecs.MayBeHdr(
                 FindNumber(video, Colour, Transfer), FindConfiguration(H264), FindConfiguration("V_MPEGH/ISO/HEVC"u8),
                 FindConfiguration("V_AV1"u8)),

@@ -107,6 +107,8 @@ internal static class Mp4Index
             Geometry = ToGeometry(ReadMatrix(matrix, 0) * ReadMatrix(movieHeader, movieHeader is [1, ..] ? 48 : 36)),
             // The last field but one is the number of bits per pixel.
             HasAlpha = ReadNumber(entry, VisualEntryBytes - 4) >> 16 == 32,
+            // The box starts with the number of fields.
+            IsInterlaced = FindInEntry(entry, "fiel"u8) is [2, ..],
             MayBeHdr = VideoCodecs.MayBeHdr(
                 ReadTransfer(entry), FindInEntry(entry, "avcC"u8), FindInEntry(entry, "hvcC"u8),
                 FindInEntry(entry, "av1C"u8)),

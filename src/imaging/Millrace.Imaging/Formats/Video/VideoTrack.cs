@@ -16,6 +16,9 @@ public sealed record VideoTrack(long Width, long Height, double PixelAspect)
 
     public bool HasAlpha { get; init; }
 
+    /// <summary>Whether each frame consists of two fields. The coded frames can also declare this.</summary>
+    public bool IsInterlaced { get; init; }
+
     /// <summary>Whether the track is tagged as PQ or HLG, or has more than 8 bits and no such tag at all.</summary>
     public bool MayBeHdr { get; init; }
 
