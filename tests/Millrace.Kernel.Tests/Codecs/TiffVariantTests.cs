@@ -61,6 +61,41 @@ public sealed class TiffVariantTests(Kernels kernels)
         Assert.Equal([255, 63], [found[0, 0].Red, found[1, 0].Red], (a, b) => Math.Abs(a - b) <= 1);
     }
 
+    // The lowest number is black, or white if the file is inverted, and zero is the middle.
+    [Theory]
+    [InlineData(16, 2, 3)]
+    [InlineData(16, 2, 4)]
+    [InlineData(16, 1, 1)]
+    [InlineData(16, 0, 1)]
+    [InlineData(8, 2, 3)]
+    [InlineData(8, 1, 1)]
+    [InlineData(32, 2, 3)]
+    public async Task SignedSamples_UseTheirWholeRange(int bits, int photometric, int channels)
+    {
+        var expected = Raster.Paint(
+            Width, Height, (x, y) => channels == 1 ? new((byte)(2 * x), (byte)(2 * x), (byte)(2 * x)) : Picture[x, y]);
+        var samples = expected.Rgba.Where((_, i) => i % 4 < channels).Select(each => photometric == 0 ? ~each : each);
+        var data = samples.SelectMany(each => Enumerable.Repeat((byte)each, (bits / 8) - 1).Append((byte)(each - 128)));
+        var page = new TiffFile(Width, Height, channels, bits, photometric, [.. data])
+            .With(339, [.. Enumerable.Repeat(2, channels)]);
+        if (channels == 4) page.With(338, 2);
+
+        await AssertPictureAsync(expected, page.ToArray());
+    }
+
+    [Theory]
+    [InlineData(12, 2)]
+    [InlineData(16, 1)]
+    public async Task SignedSamples_ThatArePackedOrPremultiplied_AreNamed(int bits, int alphaKind)
+    {
+        var page = new TiffFile(8, 8, 4, bits, 2, new byte[512]).With(339, 2, 2, 2, 2).With(338, alphaKind);
+
+        var outcome = await kernels.TryAsync(page.ToArray(), "");
+
+        Assert.Equal(ConversionFailure.UnsupportedFormat, outcome.Failure);
+        Assert.Contains("signed", outcome.Reason, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(Float + "-depth 32", "linear")]
     [InlineData(Float + "-depth 32", "sRGB")]

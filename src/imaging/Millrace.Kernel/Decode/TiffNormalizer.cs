@@ -10,6 +10,7 @@ internal static class TiffNormalizer
     /// <summary>Gives the page its colors, at most one alpha channel, and square pixels.</summary>
     public static void Restore(WorkingImage picture, TiffLayout page)
     {
+        if (page.IsSigned) picture.Apply(image => RemoveSign(image, page));
         if (TiffRelabeling.BecomesGray(page)) RestoreChannels(picture, page);
         if (page.ExtraSamples > 0) picture.Apply(image => KeepAlpha(image, page));
         if (TiffRelabeling.BecomesRgb(page)) picture.Apply(image => TiffColors.Convert(image, page.Photometric));
@@ -25,7 +26,6 @@ internal static class TiffNormalizer
         double? white = image.Format switch
         {
             Enums.BandFormat.Uint => uint.MaxValue,
-            Enums.BandFormat.Int => int.MaxValue,
             _ when page.IsFloat && (page.Photometric == TiffPhotometric.Cmyk || Colors.HasMatchingProfile(image)) => 1,
             _ => null,
         };
@@ -33,6 +33,10 @@ internal static class TiffNormalizer
         using var reduced = Scale(image, ushort.MaxValue / white.Value, Enums.BandFormat.Ushort);
         return Label(reduced, page);
     }
+
+    // The samples use the whole range of their type, so inverting the sign bit makes the lowest number 0.
+    private static Image RemoveSign(Image image, TiffLayout page) =>
+        image.BooleanConst(Enums.OperationBoolean.Eor, [1 << (page.BitsPerSample - 1)]);
 
     private static void RestoreChannels(WorkingImage picture, TiffLayout page)
     {

@@ -30,6 +30,7 @@ public sealed record TiffLayout
 
     private const int Premultiplied = 1;
     private const int Straight = 2;
+    private const int Signed = 2;
     private const int Float = 3;
 
     // A smaller difference between the two resolutions is a rounding error.
@@ -61,7 +62,10 @@ public sealed record TiffLayout
 
     public bool IsPremultiplied { get; private init; }
 
-    public bool IsFloat { get; private init; }
+    public bool IsFloat => SampleFormat == Float;
+
+    /// <summary>Whether the samples are signed integers. Other color spaces define their own signs.</summary>
+    public bool IsSigned => SampleFormat == Signed && HasPlainColors;
 
     /// <summary>The compression scheme (tag 259). Default: 1, uncompressed.</summary>
     public int Compression { get; private init; }
@@ -95,6 +99,9 @@ public sealed record TiffLayout
         ? AlphaIndex is not null
         : Samples > Photometric switch { TiffPhotometric.Cmyk => 4, <= TiffPhotometric.Gray => 1, _ => 3 };
 
+    internal bool HasPlainColors => Photometric
+        is TiffPhotometric.InvertedGray or TiffPhotometric.Gray or TiffPhotometric.Rgb or TiffPhotometric.Cmyk;
+
     internal long Directory { get; private init; }
 
     internal int Orientation { get; private init; }
@@ -103,6 +110,8 @@ public sealed record TiffLayout
 
     /// <summary>The position of old-style JPEG data that forms a complete JPEG file, or null.</summary>
     internal (long Start, long Length)? JpegStream { get; private init; }
+
+    private int SampleFormat { get; init; }
 
     /// <summary>Reads the first page. Returns null if the directories are damaged.</summary>
     public static TiffLayout? Read(ReadOnlySpan<byte> tiff) => ReadPages(tiff, first: 0, count: 1).FirstOrDefault();
@@ -150,7 +159,7 @@ public sealed record TiffLayout
             ExtraSamples = extra.Count,
             AlphaIndex = alpha >= 0 ? alpha : null,
             IsPremultiplied = alpha >= 0 && extra[alpha] == Premultiplied,
-            IsFloat = ReadFirst(reader, page, SampleFormatTag) == Float,
+            SampleFormat = ReadFirst(reader, page, SampleFormatTag),
             Photometric = (TiffPhotometric?)TiffEntry.Find(reader, page, PhotometricTag)?.Read(reader),
             IsPlanar = samples > 1 && ReadFirst(reader, page, PlanesTag) == 2,
             IsSubsampled = !HasFullChroma(reader, page),

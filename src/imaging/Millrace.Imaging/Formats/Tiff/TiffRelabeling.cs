@@ -9,6 +9,7 @@ namespace Millrace.Imaging.Formats.Tiff;
 public static class TiffRelabeling
 {
     private const int Long = 4;
+    private const int Unsigned = 1;
 
     // A private tag without a meaning.
     private const int IgnoredTag = 65_000;
@@ -37,10 +38,11 @@ public static class TiffRelabeling
     /// <returns>A changed copy, or the same array if libvips reads all of the pages correctly.</returns>
     public static byte[] Apply(byte[] tiff, IReadOnlyList<TiffLayout> pages)
     {
-        if (!pages.Any(page => BecomesGray(page) || BecomesRgb(page) || page.JpegStream is not null)) return tiff;
+        if (!pages.Any(IsChanged)) return tiff;
         var changed = tiff.ToArray();
         foreach (var page in pages)
         {
+            if (page.IsSigned) Set(changed, page, SampleFormatTag, Unsigned);
             if (page.JpegStream is var (start, length)) DeclareJpeg(changed, page, start, length);
             else if (BecomesGray(page)) DeclareGray(changed, page);
             else if (BecomesRgb(page)) Set(changed, page, PhotometricTag, (int)TiffPhotometric.Rgb);
@@ -51,6 +53,9 @@ public static class TiffRelabeling
     /// <summary>Returns the number of gray pixels that a pixel of a packed page becomes in each plane.</summary>
     internal static long CountDigits(TiffLayout page) =>
         page.BitsPerSample / GetDigitBits(page) * (page.IsPlanar ? 1L : page.Samples);
+
+    private static bool IsChanged(TiffLayout page) =>
+        BecomesGray(page) || BecomesRgb(page) || page.IsSigned || page.JpegStream is not null;
 
     private static long RoundUp(long length, int tile) => tile > 0 ? (length + tile - 1) / tile * tile : length;
 

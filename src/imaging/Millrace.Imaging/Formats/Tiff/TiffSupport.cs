@@ -28,15 +28,16 @@ public static class TiffSupport
     private static string? DescribeSamples(TiffLayout page)
     {
         var depth = FormattableString.Invariant($"with {page.BitsPerSample} bits per sample");
-        var hasPlainColors = page.Photometric is InvertedGray or Gray or Rgb or Cmyk;
         return page switch
         {
             { Photometric: YCbCr, IsPlanar: true, IsSubsampled: true, IsJpeg: false } => "with subsampled planar YCbCr",
-            { HasTiledPlanes: true } when !hasPlainColors => "with tiled planes that are not RGB, gray or CMYK",
+            { HasTiledPlanes: true, HasPlainColors: false } => "with tiled planes that are not RGB, gray or CMYK",
             { BitsPerSample: > 16 and not 32 } => depth,
+            { IsSigned: true, BitsPerSample: not (8 or 16 or 32) } => depth + " that are signed",
+            { IsSigned: true, IsPremultiplied: true } => "with signed samples and premultiplied alpha",
             { IsPacked: true, IsJpeg: true } => depth + " in JPEG",
             { IsPacked: true, IsPlanar: true, HasTiledPlanes: false } => depth + " in separate planes",
-            { IsPacked: true } when !hasPlainColors => depth + " that are not RGB, gray or CMYK",
+            { IsPacked: true, HasPlainColors: false } => depth + " that are not RGB, gray or CMYK",
             { IsPacked: true } when page.TileWidth * TiffRelabeling.CountDigits(page) > TileWidthMax =>
                 depth + " in large tiles",
             _ => null,
