@@ -141,13 +141,19 @@ public sealed class UploadCheckTests
 
     [Theory]
     [InlineData(0x00, "200")]
-    [InlineData(0x01, "422 replacement-undecodable")]
-    public async Task Put_OfAJpegXl_ReplacesOnlyIfItIsNotAnimated(byte animationFlag, string outcome)
+    [InlineData(0x01, "422 damaged")]
+    public async Task Put_OfAJpegXl_ChecksItsLaterFrames(byte animationFlag, string outcome)
     {
-        _convert = Converters.Echo;
+        _convert = (request, cancellationToken) =>
+        {
+            var readsLater = request.Transform.GetMaxDecodedFrames(ImageFormat.Jxl) > 1;
+            var convert = readsLater ? Converters.Failing(ConversionFailure.Damaged) : Converters.Echo;
+            return convert(request, cancellationToken);
+        };
         await using var server = await StartAsync();
         await server.PutAsync("a", 1);
-        byte[] header = [0xFF, 0x0A, 0x41, 0x04, animationFlag, 0, 0, 0];
+        // The 1 announces an ICC profile, behind which the probe assumes a second frame.
+        byte[] header = [0xFF, 0x0A, 0x41, 0x04, animationFlag, 0, 1, 0, 0];
 
         Assert.Equal(outcome, (await server.SendAsync("PUT", One, FakeImages.Body(header))).Outcome);
     }

@@ -33,8 +33,9 @@ internal sealed class InPlaceRule(IReadOnlyList<KeyValuePair<string, string>> op
             : throw Refuse(merged.Error, "To remove metadata, add --metadata copyright or --metadata strip.");
     }
 
-    // A page of an animation is selected only together with another option.
-    private bool SelectsPages(ImageFormat format) => (Has("page") || Has("pages")) && !format.Info().MayBeAnimated;
+    // A page of an animation is selected only together with another option. JPEG XL results are never animated.
+    private bool SelectsPages(ImageFormat format) =>
+        (Has("page") || Has("pages")) && (format == ImageFormat.Jxl || !format.Info().MayBeAnimated);
 
     private void CheckCompression(ReadOnlySpan<byte> source, ConvertedImage result)
     {

@@ -54,7 +54,7 @@ public static class ImageFormats
             // At 1024 pixels, encoding takes 0.1 s, and the output is 73% of the size of a JPEG. Effort 5 takes twice
             // as long and saves 4%.
             Encoder = new(Quality: 86, Effort: 3, Lossless: true), DefaultOutput = ImageFormat.Jpeg, IsSlow = true,
-            SupportsGrayProfile = true,
+            MayBeAnimated = true, SupportsGrayProfile = true,
         },
         new(ImageFormat.Bmp, "bmp", "BMP", "image/bmp", ["bmp", "dib"])
         {

@@ -38,11 +38,11 @@ public static class FormatNegotiation
     }
 
     /// <summary>
-    /// Returns the format of a result whose request names none. Millrace cannot write an animated AVIF, and every
-    /// browser that shows one also shows WebP.
+    /// Returns the format of a result whose request names none. Millrace cannot write an animated AVIF or JPEG XL,
+    /// and every browser that shows one also shows WebP.
     /// </summary>
     public static ImageFormat GetDefault(Transform transform, ImageHeader source) =>
-        source.Format == ImageFormat.Avif && IsAnimated(transform, source)
+        source.Format is ImageFormat.Avif or ImageFormat.Jxl && IsAnimated(transform, source)
             ? ImageFormat.Webp
             : source.Format.ToOutputFormat();
 
@@ -50,7 +50,9 @@ public static class FormatNegotiation
     public static ImageFormat KeepIfDisplayable(AcceptHeader accept, Transform transform, ImageHeader source)
     {
         var format = source.Format.ToOutputFormat();
-        return format.Info().IsUniversal || (accept.Lists(format) && CanHold(format, transform, source))
+        var keepsFrames = !IsAnimated(transform, source) || format.SupportsAnimationFrom(source.Format);
+        if (format.Info().IsUniversal && keepsFrames) return format;
+        return accept.Lists(format) && CanHold(format, transform, source)
             ? format
             : GetFallback(accept, transform, source);
     }

@@ -142,7 +142,7 @@ internal static class ExternalCodecs
             ImageFormat.Png => AnimatedPng.Decode(bytes, frames),
             ImageFormat.Avif => AnimatedAvif.Decode(bytes, header, frames),
             ImageFormat.Heic => HeicDecoder.Decode(bytes, header, keepsDamaged),
-            ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame),
+            ImageFormat.Jxl => JxlDecoder.Decode(bytes, header.PixelsPerFrame, frames),
             ImageFormat.Bmp => BmpReader.Decode(bytes),
             ImageFormat.Ico => IconDecoder.Decode(bytes, header),
             ImageFormat.Psd => PsdDecoder.Decode(bytes),

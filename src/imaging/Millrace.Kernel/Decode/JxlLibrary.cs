@@ -10,6 +10,7 @@ internal static unsafe partial class JxlLibrary
     public const int NeedImageBuffer = 5;
     public const int BasicInfo = 0x40;
     public const int ColorEncoding = 0x100;
+    public const int FrameHeader = 0x400;
     public const int FullImage = 0x1000;
     public const int ProfileOfPixels = 1;
 
@@ -23,6 +24,9 @@ internal static unsafe partial class JxlLibrary
     public const int ColorChannels = 13;
     public const int ExtraChannels = 14;
     public const int AlphaBits = 15;
+    public const int Ticks = 20;
+    public const int SecondsOfTicks = 21;
+    public const int Plays = 22;
 
     public const string Library = "libjxl";
 
@@ -153,6 +157,10 @@ internal static unsafe partial class JxlLibrary
 
     [LibraryImport(Library)]
     public static partial int JxlDecoderGetBasicInfo(nint decoder, [Out] int[] information);
+
+    /// <summary>The first field of JxlFrameHeader is the duration in ticks.</summary>
+    [LibraryImport(Library)]
+    public static partial int JxlDecoderGetFrameHeader(nint decoder, uint* header);
 
     [LibraryImport(Library)]
     public static partial int JxlDecoderImageOutBufferSize(nint decoder, in PixelFormat format, out nuint size);

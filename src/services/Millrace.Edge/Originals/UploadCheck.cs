@@ -39,9 +39,7 @@ internal sealed class UploadCheck(
             return Problem.Create(ProblemKinds.FromFailure(excess), allFrames.Reason);
         var outcome = await DecodeAsync(call, upload, header, allFrames);
         if (outcome?.Failure is { } failure) return JudgeFailure(upload, header, outcome, failure);
-        return Truncation.IsUndetectable(upload.Source.Span, header.Format)
-            ? new UploadVerdict($"Only the first frame of a {header.Format.Title()} animation can be decoded.")
-            : UploadVerdict.Decodable;
+        return UploadVerdict.Decodable;
     }
 
     /// <summary>Computes the ThumbHash. The metadata is empty if this server cannot decode the file.</summary>

@@ -78,7 +78,7 @@ public static class ContentHeuristics
             ImageFormat.Avif or ImageFormat.Heic =>
                 Head(bytes).IndexOf("auxiliary:alpha"u8) >= 0 || Head(bytes).IndexOf("auxid:1\0"u8) >= 0,
             ImageFormat.Bmp => !BmpHeader.Is24Bit(bytes),
-            ImageFormat.Jxl => JxlHeader.MayHaveExtraChannels(bytes),
+            ImageFormat.Jxl => JxlHeader.ReadFields(bytes).ExtraChannels > 0,
             ImageFormat.Tiff => TiffLayout.Read(bytes) is not { HasAlpha: false },
             _ => !format.IsVideo() || VideoProbe.ReadTrack(bytes) is { HasAlpha: true },
         };

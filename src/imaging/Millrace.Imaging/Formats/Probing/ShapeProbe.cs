@@ -24,7 +24,7 @@ public static class ShapeProbe
         var shape = header.Format switch
         {
             ImageFormat.Avif or ImageFormat.Heic => AvifHeader.ApplyTransformations(bytes, stored),
-            ImageFormat.Jxl when JxlHeader.ReadOrientation(bytes) >= ImageShape.FirstTransposed =>
+            ImageFormat.Jxl when JxlHeader.ReadFields(bytes).Orientation >= ImageShape.FirstTransposed =>
                 new(header.Height, header.Width),
             ImageFormat.Tiff when TiffLayout.Read(bytes)?.Orientation is >= 1 and <= 8 and int orientation =>
                 stored with { Orientation = orientation },

@@ -1,5 +1,4 @@
 using Millrace.Imaging.Formats.Gif;
-using Millrace.Imaging.Formats.Jxl;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Video;
 
@@ -27,10 +26,6 @@ public static class Truncation
         ImageFormat.Webm or ImageFormat.Matroska => EndsInSegment(bytes),
         _ => false,
     };
-
-    /// <summary>Returns whether a file may have frames that neither this class nor a kernel reads.</summary>
-    public static bool IsUndetectable(ReadOnlySpan<byte> bytes, ImageFormat format) =>
-        format == ImageFormat.Jxl && JxlHeader.MayBeAnimated(bytes);
 
     // Some encoders omit the trailer, or the terminator of the last block.
     private static bool EndsInGifBlock(ReadOnlySpan<byte> bytes)
