@@ -42,6 +42,14 @@ public sealed class ConversionStepsTests
             example.Transform is { Trim: null, Pages: 1, FaceCrop: 0 },
             ConversionSteps.AllHave(StepTraits.KnowsSize, example.Transform)));
 
+    [Fact]
+    public void Skippable_IsMissingOnlyIfContentIsAddedHiddenOrMoved() =>
+        Assert.All(TransformExamples.All, example => Assert.Equal(
+            example.Transform is { Watermark: null, Tones: null or { Colorize: null, Gradient: null } }
+                and { Blur: 0, BlurFaces: 0, BlurAreas: null, ProgressiveBlur: null, Pixelate: 0 }
+                and { Crop: null, FaceCrop: 0, Corners: null, Rotate: 0, Tilt: 0, Flip: Flip.None },
+            ConversionSteps.AllHave(StepTraits.Skippable, example.Transform)));
+
     [Theory]
     [InlineData("width=50&blur=2", 0)]
     [InlineData("max-bytes=5000&format=jpeg&or-format=webp", 1)]

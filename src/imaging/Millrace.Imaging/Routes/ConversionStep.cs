@@ -65,6 +65,12 @@ public enum StepTraits
     /// be checked before the image is decoded.
     /// </summary>
     KnowsSize = 128,
+
+    /// <summary>
+    /// A URL that asks for its source unprocessed may omit the step. A step that adds, hides or moves content must not
+    /// have this trait, because the response would show what the URL is meant to hide or mark.
+    /// </summary>
+    Skippable = 256,
 }
 
 /// <summary>The copies of the result that a conversion holds in memory, in addition to the encoder's.</summary>

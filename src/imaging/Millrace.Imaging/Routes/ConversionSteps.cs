@@ -16,48 +16,55 @@ public static class ConversionSteps
     // A step that selects, moves or stores pixels. Its row must say whether the size of the result is known.
     private const StepTraits Copying = (Painting & ~KnowsSize) | SubsamplesEarly | KeepsPalette | KeepsDepth;
 
+    // A step that changes how the whole image looks, without hiding or marking any of it.
+    private const StepTraits Styling = Painting | Skippable;
+
+    // A step that changes only which page is shown, or how the image is scaled or stored.
+    private const StepTraits Presenting = Copying | KnowsSize | Skippable;
+
     // A step that leaves the image as it is, unless the dimensions or the number of frames change.
-    private const StepTraits Neutral = Copying | KnowsSize | KeepsSource;
+    private const StepTraits Neutral = Presenting | KeepsSource;
 
     private static readonly ConversionStep[] Table =
     [
         // Decoding and scaling
         new("accept damage", t => t.KeepsDamaged, Neutral),
         new("select frames", t => t.FramesMax is not null || t.Still != VideoStill.Default, Neutral),
-        new("select a page", t => t is not { Page: 0, Thumbnail: false }, (Copying | KnowsSize) & ~ScalesPlanes)
+        new("select a page", t => t is not { Page: 0, Thumbnail: false }, Presenting & ~ScalesPlanes)
         {
             Reason = RouteReason.Animation,
         },
-        new("join pages", t => t.Pages != 1, Copying & ~ScalesPlanes) { Reason = RouteReason.Animation },
+        new("join pages", t => t.Pages != 1, Presenting & ~(ScalesPlanes | KnowsSize))
+        {
+            Reason = RouteReason.Animation,
+        },
         new("ignore the orientation", t => !t.AutoOrient, Neutral & ~ScalesPlanes),
         new("trim", t => t is not { Trim: null, TrimColor: null, TrimEqual: Axes.None, TrimAnimations: true }
-            || t is not { TrimMargin: 0, TrimDenoise: false }, SubsamplesEarly | KeepsPalette | KeepsGainMap),
+            || t is not { TrimMargin: 0, TrimDenoise: false },
+            SubsamplesEarly | KeepsPalette | KeepsGainMap | Skippable),
         new("find the subject", t => t is { Crop.X: null } && (t.CropGravity ?? t.Gravity).IsDetected,
             (Copying | KnowsSize) & ~ScalesPlanes),
-        new("crop", t => t is not { Crop: null, CropRatio: null, CropGravity: null },
-            (Copying | KnowsSize) & ~SharesDecode),
+        new("crop", t => t.Crop is not null, (Copying | KnowsSize) & ~SharesDecode),
+        new("place the crop", t => t is not { CropRatio: null, CropGravity: null }, Presenting & ~SharesDecode),
         new("crop to the faces", t => t.FaceCrop != 0, Copying & ~SharesDecode),
-        new("position the faces", t => t.FacePosition is not null, (Copying | KnowsSize) & ~SharesDecode),
+        new("position the faces", t => t.FacePosition is not null, Presenting & ~SharesDecode),
         new("rotate and flip", t => t is not { Rotate: 0, Flip: Flip.None }, Copying | KnowsSize),
-        new("zoom", t => t is not { Zoom: null, FaceZoom: 0 }, Copying | KnowsSize),
-        new("select a filter", t => t.Interpolation != Interpolation.Lanczos3, (Copying | KnowsSize) & ~ScalesPlanes),
+        new("zoom", t => t is not { Zoom: null, FaceZoom: 0 }, Presenting),
+        new("select a filter", t => t.Interpolation != Interpolation.Lanczos3, Presenting & ~ScalesPlanes),
         new("scale", t => t is not { Width: null, Height: null, Fit: Fit.Inside, Density: 1, Enlarge: false }
             or not { MinWidth: null, MinHeight: null, SideLimit: null }, Neutral),
         new("tilt", t => t.Tilt != 0, SubsamplesEarly | SharesDecode | KnowsSize) { Buffers = StepBuffers.Canvas },
         new("crop to the target size", t => t.Gravity != Gravity.Center || t.Centering != Centering.Exact, Neutral),
-        new("keep the profile", t => t.Color == ColorPolicy.Keep, (Copying | KnowsSize) & ~ScalesPlanes)
+        new("keep the profile", t => t.Color == ColorPolicy.Keep, Presenting & ~ScalesPlanes)
         {
             Apply = x => x.ConvertRequestedColors(),
             Reason = RouteReason.Metadata,
         },
-        new("keep the depth", t => t.KeepsDepth, (Copying | KnowsSize) & ~ScalesPlanes)
-        {
-            Reason = RouteReason.Metadata,
-        },
-        new("keep HDR", t => t.KeepsHdr, Copying | KnowsSize) { Buffers = StepBuffers.GainMap },
+        new("keep the depth", t => t.KeepsDepth, Presenting & ~ScalesPlanes) { Reason = RouteReason.Metadata },
+        new("keep HDR", t => t.KeepsHdr, Presenting) { Buffers = StepBuffers.GainMap },
 
         // Filters
-        new("grayscale", t => t.Grayscale, Painting & ~KeepsGainMap) { Apply = x => x.ConvertToGray() },
+        new("grayscale", t => t.Grayscale, Styling & ~KeepsGainMap) { Apply = x => x.ConvertToGray() },
         new("blur areas", t => t.BlurAreas is not null, Painting) { Apply = x => x.BlurAreas(), ChangesGainMap = true },
         new("blur faces", t => t.BlurFaces > 0, Painting) { Apply = x => x.BlurFaces(), ChangesGainMap = true },
         new("blur", t => t.Blur > 0, Painting) { Apply = x => x.Blur(), ChangesGainMap = true },
@@ -66,19 +73,22 @@ public static class ConversionSteps
             Apply = x => x.BlurProgressively(),
             ChangesGainMap = true,
         },
-        new("sharpen", t => t.Sharpen > 0, Painting | SubsamplesEarly) { Apply = x => x.Sharpen() },
-        new("unsharp mask", t => t.Unsharp is not null, Painting) { Apply = x => x.ApplyUnsharpMask() },
-        new("adjust tones", t => t.Tones is not null, Painting & ~KeepsGainMap) { Apply = x => x.AdjustTones() },
+        new("sharpen", t => t.Sharpen > 0, Styling | SubsamplesEarly) { Apply = x => x.Sharpen() },
+        new("unsharp mask", t => t.Unsharp is not null, Styling) { Apply = x => x.ApplyUnsharpMask() },
+        new("adjust tones", t => t.Tones is not null, Styling & ~KeepsGainMap) { Apply = x => x.AdjustTones() },
+        // The pass that adjusts the tones ends with these overlays.
+        new("cover with a color", t => t.Tones is { Colorize: not null } or { Gradient: not null },
+            Painting & ~KeepsGainMap),
         new("pixelate", t => t.Pixelate > 0, Painting) { Apply = x => x.Pixelate(), ChangesGainMap = true },
 
         // The canvas. Planes are opaque, so a background shows on them only in a border or in the corners.
-        new("background", t => t is not { Background: null, Fill: null }, Painting | SubsamplesEarly),
-        new("fill from the image", t => t is { Fill.Kind: not FillKind.Color }, Painting | SubsamplesEarly)
+        new("background", t => t is not { Background: null, Fill: null }, Styling | SubsamplesEarly),
+        new("fill from the image", t => t is { Fill.Kind: not FillKind.Color }, Styling | SubsamplesEarly)
         {
             Buffers = StepBuffers.Canvas,
         },
         new("extend and pad", t => TransformPlacement.Extends(t) || t.ExtendGravity is not null || t.Padding != default,
-            Painting)
+            Styling)
         {
             IsActiveInPlan = plan =>
                 (plan.CanvasWidth, plan.CanvasHeight) != (plan.CropWidth, plan.CropHeight) || plan.Padding != default,
@@ -96,16 +106,16 @@ public static class ConversionSteps
 
         // Encoding
         new("keep the notices", t => t.Metadata == MetadataPolicy.Copyright, Neutral),
-        new("keep all metadata", t => t.Metadata == MetadataPolicy.Keep, (Copying | KnowsSize) & ~ScalesPlanes)
+        new("keep all metadata", t => t.Metadata == MetadataPolicy.Keep, Presenting & ~ScalesPlanes)
         {
             Reason = RouteReason.Metadata,
         },
         new("reduce to a palette", t => t is { Colors: not null } or { Palette: PaletteUse.Always },
-            (Copying | KnowsSize) & ~KeepsDepth),
+            Presenting & ~KeepsDepth),
         new("keep the palette", t => t.Palette == PaletteUse.Source, Neutral),
         new("set encoder options", t => t is not { Lossless: false, NearLossless: false, Jpeg: null, Dpi: null }
             or not { Subsampling: Subsampling.Auto, Palette: PaletteUse.Auto or PaletteUse.Source },
-            Copying | KnowsSize),
+            Presenting),
         new("encode", t => t is not { Quality: null, Effort: null, Progressive: false }
             || t.Format != OutputFormat.Source, Neutral),
         new("limit the bytes", t => t.BytesMax is not null, Neutral) { Buffers = StepBuffers.Finished },
