@@ -1,6 +1,7 @@
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Info;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Convert;
@@ -60,26 +61,13 @@ internal sealed class InPlaceRule(IReadOnlyList<KeyValuePair<string, string>> op
     {
         ImageFormat.Heic or ImageFormat.Jxl or ImageFormat.Pdf or ImageFormat.Psd => true,
         ImageFormat.Ico => file is not [_, _, _, _, 1, 0, ..],
-        ImageFormat.Jpeg => HasVideo(file) || HasSecondView(file),
+        ImageFormat.Jpeg => HasVideo(file) || MultiPictureIndex.HasSecondView(file),
         _ => format.IsVideo(),
     };
 
     // A motion photo ends with an MP4 file.
     private static bool HasVideo(ReadOnlySpan<byte> jpeg) =>
         jpeg.IndexOf("ftypmp4"u8) >= 0 || jpeg.IndexOf("ftypiso"u8) >= 0;
-
-    // The index of a multi-picture file gives panoramas, stereo pairs and series the types 0x020001 to 0x020003.
-    private static bool HasSecondView(ReadOnlySpan<byte> jpeg)
-    {
-        var index = JpegSegments.Find(jpeg, JpegSegments.App2, JpegSegments.IndexName);
-        if (index.IsEmpty) return false;
-        var entries = TiffTags.FindValue(index[JpegSegments.IndexName.Length..], TiffTags.PictureEntries);
-        for (var entry = 0; entries.TryUInt32(entry, out var type); entry += TiffTags.PictureEntryBytes)
-        {
-            if ((type & 0xFF0000) == 0x020000) return true;
-        }
-        return false;
-    }
 
     private static InvalidDataException Refuse(string loss, string remedy) =>
         new($"The file was not changed, because it would lose {loss}. {remedy} To keep the file, specify an output.");

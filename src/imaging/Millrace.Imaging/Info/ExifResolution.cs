@@ -1,5 +1,4 @@
 using System.Globalization;
-using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Tiff;
 
 namespace Millrace.Imaging.Info;
@@ -18,9 +17,8 @@ public static class ExifResolution
     /// <param name="exif">The Exif data, starting at its TIFF header or at the identifier before it.</param>
     public static void Restore(Dictionary<string, string> fields, ReadOnlySpan<byte> exif)
     {
-        if (exif.StartsWith("Exif\0\0"u8)) exif = exif[6..];
-        var reader = new ByteReader(exif, littleEndian: exif.StartsWith("II"u8));
-        if (!reader.TryUInt32(4, out var first) || TiffEntry.Find(reader, first, UnitTag) is not { } entry) return;
+        var reader = TiffDirectory.OpenExif(exif);
+        if (TiffEntry.Find(reader, TiffDirectory.ReadFirst(reader), UnitTag) is not { } entry) return;
         var unit = entry.Read(reader).ToString(CultureInfo.InvariantCulture);
         if (!fields.TryGetValue(UnitField, out var shown) || shown.Split(' ')[0] == unit) return;
         fields[UnitField] = ExifValueNames.Describe("ResolutionUnit", unit);

@@ -1,5 +1,5 @@
-using System.Xml;
 using System.Xml.Linq;
+using static Millrace.Imaging.Formats.Xmp.XmpDocument;
 
 namespace Millrace.Imaging.Info;
 
@@ -7,54 +7,13 @@ namespace Millrace.Imaging.Info;
 public static class XmpFields
 {
     private const int DepthMax = 16;
-    private const int LevelsMax = 64;
-    private const int CharactersMax = 1 << 20;
-    private static readonly XNamespace Rdf = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
-
-    private static readonly XmlReaderSettings Settings = new()
-    {
-        DtdProcessing = DtdProcessing.Prohibit,
-        XmlResolver = null,
-        CloseInput = true,
-        MaxCharactersInDocument = CharactersMax,
-        IgnoreComments = true,
-        IgnoreProcessingInstructions = true,
-    };
 
     /// <summary>
     /// Returns the properties grouped by namespace prefix. Each value is a string, a list or a dictionary. Returns an
     /// empty dictionary if the XML is invalid.
     /// </summary>
-    public static IReadOnlyDictionary<string, object> Read(byte[] xml)
-    {
-        try
-        {
-            if (IsTooDeep(xml)) return new Dictionary<string, object>();
-            using var reader = Open(xml);
-            return XDocument.Load(reader).Descendants(Rdf + "Description")
-                .Where(each => each.Parent?.Name == Rdf + "RDF")
-                .Aggregate(new Dictionary<string, object>(), AddDescription);
-        }
-        catch (XmlException)
-        {
-            return new Dictionary<string, object>();
-        }
-    }
-
-    // .NET collects element text recursively, so deep nesting would cause a stack overflow, which cannot be caught.
-    private static bool IsTooDeep(byte[] xml)
-    {
-        using var reader = Open(xml);
-        while (reader.Read())
-        {
-            if (reader.Depth > LevelsMax) return true;
-        }
-        return false;
-    }
-
-    // An embedded XMP block may be padded with zeros.
-    private static XmlReader Open(byte[] xml) =>
-        XmlReader.Create(new MemoryStream(xml, 0, xml.AsSpan().TrimEnd((byte)0).Length), Settings);
+    public static IReadOnlyDictionary<string, object> Read(byte[] xml) =>
+        ReadDescriptions(xml).Aggregate(new Dictionary<string, object>(), AddDescription);
 
     private static Dictionary<string, object> AddDescription(Dictionary<string, object> found, XElement description)
     {

@@ -4,6 +4,7 @@ using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Gif;
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Jpeg;
+using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Formats.Probing;
 
 namespace Millrace.Imaging.Privacy;
@@ -69,17 +70,15 @@ public static class BareImage
 
     private static bool CopyPng(ReadOnlySpan<byte> file, List<byte> kept)
     {
-        const int signature = 8, overhead = 12, depthAt = 24;
+        const int depthAt = 24;
         if (file.Length <= depthAt || file[depthAt] > 8) return false;
-        kept.AddRange(file[..signature]);
-        for (file = file[signature..]; file.Length >= overhead;)
+        kept.AddRange(file[..PngChunks.SignatureBytes]);
+        foreach (var chunk in new PngChunks(file))
         {
-            var end = overhead + (long)BinaryPrimitives.ReadUInt32BigEndian(file);
-            var kind = Encoding.Latin1.GetString(file[4..8]);
-            if (end > file.Length || kind == "acTL") return false;
-            if (kind is "IHDR" or "PLTE" or "tRNS" or "IDAT" or "IEND") kept.AddRange(file[..(int)end]);
-            if (kind == "IEND") return end == overhead;
-            file = file[(int)end..];
+            var kind = Encoding.Latin1.GetString(chunk.Kind);
+            if (kind == "acTL") return false;
+            if (kind is "IHDR" or "PLTE" or "tRNS" or "IDAT" or "IEND") kept.AddRange(chunk.Bytes);
+            if (kind == "IEND") return chunk.Body.IsEmpty;
         }
         return false;
     }

@@ -1,22 +1,23 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Tiff;
 
 namespace Millrace.Imaging.Privacy;
 
 /// <summary>Removes fields and previews from the directories of Exif data, TIFF and BigTIFF.</summary>
 internal ref struct ExifEraser(TiffBlock block, MetadataParts parts)
 {
-    private const int SubfileType = 0x00FE;
-    private const int StripOffsets = 0x0111;
-    private const int StripLengths = 0x0117;
-    private const int TileOffsets = 0x0144;
-    private const int TileLengths = 0x0145;
-    private const int Subdirectories = 0x014A;
-    private const int JpegOffset = 0x0201;
-    private const int JpegLength = 0x0202;
-    private const int Iptc = 0x83BB;
-    private const int ExifDirectory = 0x8769;
-    private const int GpsDirectory = 0x8825;
-    private const int MakerNote = 0x927C;
+    private const ushort SubfileType = 0x00FE;
+    private const ushort StripOffsets = 0x0111;
+    private const ushort StripLengths = 0x0117;
+    private const ushort TileOffsets = 0x0144;
+    private const ushort TileLengths = 0x0145;
+    private const ushort Subdirectories = 0x014A;
+    private const ushort JpegOffset = 0x0201;
+    private const ushort JpegLength = 0x0202;
+    private const ushort Iptc = 0x83BB;
+    private const ushort ExifDirectory = 0x8769;
+    private const ushort GpsDirectory = 0x8825;
+    private const ushort MakerNote = 0x927C;
     private const int DepthMax = 2;
 
     private static readonly byte[][] Signatures =
@@ -58,7 +59,7 @@ internal ref struct ExifEraser(TiffBlock block, MetadataParts parts)
         var before = file[Math.Max(0, start - 8)..start];
         if (before.EndsWith("MPF\0"u8)) return false;
         var isLabeled = before.IndexOf("Exif"u8) >= 0 || before.StartsWith("EXIF"u8) || before.EndsWith("eXIf"u8);
-        return start == 0 || isLabeled || block.Read(block.OffsetBytes, block.OffsetBytes) == 8;
+        return start == 0 || isLabeled || TiffDirectory.ReadFirst(block.Reader) == 8;
     }
 
     // Most tags below 0x8000 describe the pixels of a TIFF file, and most of the others describe a photo.
@@ -79,54 +80,60 @@ internal ref struct ExifEraser(TiffBlock block, MetadataParts parts)
     {
         var hasImage = false;
         long link = _block.OffsetBytes;
-        while (_block.Read(link, _block.OffsetBytes) is var directory && _block.Open(directory) is > 0 and var end)
+        while (ReadOffset(link) is var directory && _block.TryOpen(directory))
         {
             // In Exif data, the second directory is the thumbnail. In a TIFF file, it can be another page.
-            var next = _block.Read(end, _block.OffsetBytes);
-            var isPreview = isTiffFile ? IsReduced(directory, end) && (hasImage || next > 0) : hasImage;
+            var next = ReadOffset(List(directory).End);
+            var isPreview = isTiffFile ? ReadNumber(directory, SubfileType) == 1 && (hasImage || next > 0) : hasImage;
             if (isPreview && parts.HasFlag(MetadataParts.Previews))
             {
-                EraseImage(directory, end);
+                EraseImage(directory);
                 _block.Write(link, _block.OffsetBytes, next);
                 continue;
             }
             hasImage = true;
-            link = Filter(directory, end, depth: 0);
+            link = Filter(List(directory), depth: 0);
         }
     }
 
-    private readonly bool IsReduced(long directory, long end) =>
-        _block.ReadNumber(_block.FindEntry(directory, end, SubfileType)) == 1;
+    private readonly TiffEntries List(long directory) => new(_block.Reader, directory);
+
+    private readonly long ReadOffset(long at) => TiffDirectory.ReadField(_block.Reader, at);
+
+    // A missing entry has no values.
+    private readonly TiffEntry Find(long directory, ushort tag) =>
+        TiffDirectory.FindEntry(_block.Reader, directory, tag) ?? default;
+
+    private readonly long ReadNumber(long directory, ushort tag) => Find(directory, tag).Read(_block.Reader);
 
     // Moves the remaining entries and the offset of the next directory up, and returns the position of that offset.
-    private long Filter(long directory, long end, int depth)
+    private long Filter(scoped TiffEntries entries, int depth)
     {
-        var (first, size) = (directory + _block.CountBytes, _block.EntryBytes);
-        var kept = first;
-        for (var entry = first; entry < end; entry += size)
+        var (kept, size) = (entries.Start, entries.EntryBytes);
+        foreach (var entry in entries)
         {
             if (!FilterEntry(entry, depth)) continue;
-            _block.Within(entry, size).CopyTo(_block.Within(kept, size));
+            _block.Within(entry.Position, size).CopyTo(_block.Within(kept, size));
             kept += size;
         }
-        if (kept == end) return end;
-        var next = _block.Read(end, _block.OffsetBytes);
-        _block.Within(kept, end - kept).Clear();
+        if (kept == entries.End) return kept;
+        var next = ReadOffset(entries.End);
+        _block.Within(kept, entries.End - kept).Clear();
         _block.Write(kept, _block.OffsetBytes, next);
-        _block.Write(directory, _block.CountBytes, (kept - first) / size);
+        _block.Write(entries.Start - entries.CountBytes, entries.CountBytes, (kept - entries.Start) / size);
         return kept;
     }
 
     // Returns whether the entry remains. libtiff rejects an empty directory, so its entry is removed with it.
-    private bool FilterEntry(long entry, int depth)
+    private bool FilterEntry(TiffEntry entry, int depth)
     {
-        var tag = _block.ReadTag(entry);
+        var tag = entry.Tag;
         switch (tag)
         {
             case ExifDirectory:
-                return depth == DepthMax || FilterSubdirectory(_block.ReadNumber(entry), depth + 1);
+                return depth == DepthMax || FilterSubdirectory(entry.Read(_block.Reader), depth + 1);
             case GpsDirectory when parts.HasFlag(MetadataParts.Location):
-                EraseValues(_block.ReadNumber(entry));
+                EraseValues(entry.Read(_block.Reader));
                 return false;
             case Subdirectories when parts.HasFlag(MetadataParts.Previews) && depth == 0:
                 EraseSubimages(entry);
@@ -149,46 +156,45 @@ internal ref struct ExifEraser(TiffBlock block, MetadataParts parts)
         return hasColorScan ? MetadataParts.Location | MetadataParts.Previews : MetadataParts.Location;
     }
 
-    private bool FilterSubdirectory(long directory, int depth)
-    {
-        var end = _block.Open(directory);
-        return end == 0 || Filter(directory, end, depth) > directory + _block.CountBytes;
-    }
+    private bool FilterSubdirectory(long directory, int depth) =>
+        !_block.TryOpen(directory) || Filter(List(directory), depth) > List(directory).Start;
 
     private void EraseValues(long directory)
     {
-        var end = _block.Open(directory);
-        for (var entry = directory + _block.CountBytes; entry < end; entry += _block.EntryBytes)
-            _block.TakeValue(entry).Clear();
-        _block.Within(directory, end - directory).Clear();
+        if (!_block.TryOpen(directory)) return;
+        var entries = List(directory);
+        foreach (var entry in entries) _block.TakeValue(entry).Clear();
+        _block.Within(directory, entries.End - directory).Clear();
     }
 
-    private void EraseSubimages(long entry)
+    private void EraseSubimages(TiffEntry entry)
     {
-        var count = _block.TakeValue(entry).IsEmpty ? 0 : _block.ReadCount(entry);
+        var count = _block.TakeValue(entry).IsEmpty ? 0 : entry.Count;
         for (var i = 0; i < count; i++)
         {
-            var directory = _block.ReadNumber(entry, i);
-            if (_block.Open(directory) is > 0 and var end) EraseImage(directory, end);
+            var directory = entry.Read(_block.Reader, i);
+            if (_block.TryOpen(directory)) EraseImage(directory);
         }
     }
 
     // A page can share values such as its profile with a preview, so only the selected values are erased.
-    private void EraseImage(long directory, long end)
+    private void EraseImage(long directory)
     {
-        var start = _block.ReadNumber(_block.FindEntry(directory, end, JpegOffset));
-        var length = _block.ReadNumber(_block.FindEntry(directory, end, JpegLength));
+        var entries = List(directory);
+        var (start, length) = (ReadNumber(directory, JpegOffset), ReadNumber(directory, JpegLength));
+        var (strips, stripLengths) = (Find(directory, StripOffsets), Find(directory, StripLengths));
+        var (tiles, tileLengths) = (Find(directory, TileOffsets), Find(directory, TileLengths));
         if (_block.Within(start, 2) is [0xFF, 0xD8])
-            _block.Take(start, Math.Min(length, _block.Length - start)).Clear();
-        EraseRanges(_block.FindEntry(directory, end, StripOffsets), _block.FindEntry(directory, end, StripLengths));
-        EraseRanges(_block.FindEntry(directory, end, TileOffsets), _block.FindEntry(directory, end, TileLengths));
-        _block.Within(directory, Filter(directory, end, depth: 1) - directory).Clear();
+            _block.Take(start, Math.Min(length, _block.Reader.Length - start)).Clear();
+        EraseRanges(strips, stripLengths);
+        EraseRanges(tiles, tileLengths);
+        _block.Within(directory, Filter(entries, depth: 1) - directory).Clear();
     }
 
-    private void EraseRanges(long offsets, long lengths)
+    private void EraseRanges(TiffEntry offsets, TiffEntry lengths)
     {
-        var count = _block.TakeValue(offsets).IsEmpty ? 0 : _block.ReadCount(offsets);
+        var count = _block.TakeValue(offsets).IsEmpty ? 0 : offsets.Count;
         for (var i = 0; i < count; i++)
-            _block.Take(_block.ReadNumber(offsets, i), _block.ReadNumber(lengths, i)).Clear();
+            _block.Take(offsets.Read(_block.Reader, i), lengths.Read(_block.Reader, i)).Clear();
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Info;
 
 namespace Millrace.Imaging.Privacy;
@@ -7,7 +8,6 @@ namespace Millrace.Imaging.Privacy;
 /// <summary>Overwrites text chunks and private chunks of PNG, and updates the checksums of metadata.</summary>
 internal static class PngEraser
 {
-    private const int FramingBytes = 12;
     private const int KeywordBytesMax = 79;
 
     private static ReadOnlySpan<byte> Signature => [0x89, 0x50, 0x4E, 0x47, 0x0D, 0x0A, 0x1A, 0x0A];
@@ -23,18 +23,15 @@ internal static class PngEraser
         var clearsRest = parts.HasFlag(MetadataParts.Previews) && file.StartsWith(Signature);
         while (file.Find(Signature) is >= 0 and var start)
         {
-            file = file[(start + Signature.Length)..];
-            while (BinaryPrimitives.TryReadUInt32BigEndian(file, out var length)
-                && file.Within(0, (long)length + FramingBytes) is { IsEmpty: false } chunk)
+            var chunks = new PngChunks(file[start..]);
+            var hasEnded = false;
+            while (!hasEnded && chunks.MoveNext())
             {
-                file = file[chunk.Length..];
-                if (chunk[4..].StartsWith("IEND"u8))
-                {
-                    if (clearsRest) file.Clear();
-                    break;
-                }
-                Update(chunk, parts);
+                hasEnded = chunks.Current.Is("IEND"u8);
+                Update(file.Locate(chunks.Current.Bytes), parts);
             }
+            file = file[(start + chunks.Position)..];
+            if (hasEnded && clearsRest) file.Clear();
         }
     }
 

@@ -1,4 +1,5 @@
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Tiff;
 
 namespace Millrace.Jpeg.Codec;
 
@@ -76,32 +77,22 @@ internal sealed class ApplicationSegments
         if (_hasExif || body.Length <= head || body[head - 1] != 0) return false;
         _hasExif = true;
         var tiff = body[head..];
-        var isLittle = tiff.StartsWith("II*\0"u8);
-        return (isLittle || tiff.StartsWith("MM\0*"u8)) && TryParseFields(new ByteReader(tiff, isLittle));
+        return (tiff.StartsWith("II*\0"u8) || tiff.StartsWith("MM\0*"u8)) && TryParseFields(TiffDirectory.Open(tiff));
     }
 
+    // libvips decides what an unusual or repeated orientation means.
     private bool TryParseFields(ByteReader tiff)
     {
-        const int tag = 0x0112, entry = 12;
-        if (!tiff.TryUInt32(4, out var first) || !tiff.TryUInt16(first, out var count)) return false;
+        const int last = 8;
+        var entries = new TiffEntries(tiff, TiffDirectory.ReadFirst(tiff));
+        if (tiff.Length < 8 || entries.End > tiff.Length) return false;
         var isFound = false;
-        for (var at = first + 2L; at < first + 2L + (count * entry); at += entry)
+        while (entries.MoveNext())
         {
-            if (!tiff.TryUInt16(at, out var name) || !tiff.TryUInt32(at + 8, out _)) return false;
-            if (name != tag) continue;
-            if (isFound || !TryParseOrientation(tiff, at)) return false;
-            isFound = true;
+            if (entries.Tag != ExifOrientation.Tag) continue;
+            if (isFound || entries.Current is not { Type: TiffEntry.Short, Count: 1 } entry) return false;
+            (Orientation, isFound) = ((int)entry.Read(tiff), true);
         }
-        return true;
-    }
-
-    private bool TryParseOrientation(ByteReader tiff, long at)
-    {
-        const int isShort = 3, last = 8;
-        _ = tiff.TryUInt16(at + 2, out var type);
-        _ = tiff.TryUInt32(at + 4, out var length);
-        _ = tiff.TryUInt16(at + 8, out var value);
-        Orientation = value;
-        return (type, length) == (isShort, 1u) && value is > 0 and <= last;
+        return Orientation is > 0 and <= last;
     }
 }

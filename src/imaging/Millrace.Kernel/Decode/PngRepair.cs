@@ -1,14 +1,13 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Hashing;
+using Millrace.Imaging.Formats.Png;
 
 namespace Millrace.Kernel.Decode;
 
 /// <summary>Corrects the checksums of a PNG's pixel chunks, which browsers do not verify.</summary>
 internal static class PngRepair
 {
-    private const int Signature = 8;
-    private const int ChunkOverhead = 12;
     // 16-bit RGBA, and a filter byte per row of each interlacing pass.
     private const int PixelBytesMax = 10;
 
@@ -17,17 +16,13 @@ internal static class PngRepair
     {
         byte[]? repaired = null;
         using var compressed = new MemoryStream();
-        for (var at = Signature; at <= bytes.Length - ChunkOverhead;)
+        foreach (var chunk in new PngChunks(bytes))
         {
-            var size = BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(at));
-            if (size > bytes.Length - ChunkOverhead - at) break;
-            var chunk = bytes.AsSpan(at + 4, (int)size + 4);
-            at += ChunkOverhead + (int)size;
-            if (!chunk.StartsWith("IDAT"u8)) continue;
-            compressed.Write(chunk[4..]);
-            var sum = Crc32.HashToUInt32(chunk);
-            if (sum != BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(at - 4)))
-                BinaryPrimitives.WriteUInt32BigEndian((repaired ??= [.. bytes]).AsSpan(at - 4), sum);
+            if (!chunk.Is("IDAT"u8)) continue;
+            compressed.Write(chunk.Body);
+            var sum = Crc32.HashToUInt32(chunk.KindAndBody);
+            if (sum != chunk.Checksum)
+                BinaryPrimitives.WriteUInt32BigEndian((repaired ??= [.. bytes]).AsSpan(chunk.BodyRange.End), sum);
         }
 
         return repaired is not null && IsIntact(compressed, pixels * PixelBytesMax) ? repaired : null;

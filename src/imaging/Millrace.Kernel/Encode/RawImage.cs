@@ -1,4 +1,5 @@
-using System.Buffers.Binary;
+using Millrace.Imaging.Formats.Png;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Kernel.Decode;
 using Millrace.Kernel.Pixels;
 using NetVips;
@@ -17,9 +18,6 @@ internal sealed record RawImage(byte[] Pixels, int Width, int Height, int Channe
     private const string Xmp = "xmp-data";
     private const string Exif = "exif-data";
     private const string ExifFields = "exif-";
-    private const int FirstChunk = 8;
-    private const int ChunkHeader = 8;
-    private const int ChunkSum = 4;
 
     /// <summary>Whether the image has an alpha channel.</summary>
     public bool HasAlpha => Channels is 2 or 4;
@@ -58,20 +56,14 @@ internal sealed record RawImage(byte[] Pixels, int Width, int Height, int Channe
         });
         // libvips parses the block again when it is set, which restores any thumbnail.
         using var cleaned = SourceMetadata.RemoveEmbeddedMedia(noted);
-        var exif = FindPngChunk(
-            cleaned.PngsaveBuffer(compression: 1, bitdepth: 1, keep: Enums.ForeignKeep.Exif), "eXIf"u8);
-        // HEIC and JPEG XL viewers ignore the Exif orientation, so reset the tag to 1 to match what they display.
-        BoxedExif.ResetOrientation(exif);
-        return exif;
-    }
-
-    private static byte[]? FindPngChunk(byte[] png, ReadOnlySpan<byte> kind)
-    {
-        for (var at = FirstChunk; at + ChunkHeader < png.Length;)
+        var png = cleaned.PngsaveBuffer(compression: 1, bitdepth: 1, keep: Enums.ForeignKeep.Exif);
+        foreach (var chunk in new PngChunks(png))
         {
-            var length = BinaryPrimitives.ReadInt32BigEndian(png.AsSpan(at));
-            if (png.AsSpan(at + 4, 4).SequenceEqual(kind)) return png.AsSpan(at + ChunkHeader, length).ToArray();
-            at += ChunkHeader + length + ChunkSum;
+            if (!chunk.Is("eXIf"u8)) continue;
+            var exif = chunk.Body.ToArray();
+            // HEIC and JPEG XL viewers ignore the Exif orientation, so reset the tag to 1 to match what they display.
+            ExifOrientation.Reset(exif);
+            return exif;
         }
         return null;
     }

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.IO.Hashing;
 using System.Text;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Jpeg.Planes;
 using Millrace.Kernel.Decode;
@@ -15,8 +16,6 @@ namespace Millrace.Kernel.FastPath;
 internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes, NetVips.Image? decoded)
     : IPlanarSource
 {
-    private const int FirstChunk = 8;
-    private const int ChunkOverhead = 12;
     private const int ProfileBytesMax = 1 << 20;
 
     // zlib-ng is slower if it returns single rows, because it must then copy most matches from its own window.
@@ -111,33 +110,27 @@ internal sealed class PngSource(byte[] bytes, ImageHeader header, int pixelBytes
 
     private bool ReadChunks()
     {
-        for (var at = FirstChunk; at + ChunkOverhead <= bytes.Length;)
+        foreach (var chunk in new PngChunks(bytes))
         {
-            var length = BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(at));
-            if (length > bytes.Length - at - ChunkOverhead) return false;
-            var end = at + 8 + (int)length;
-            var checksum = BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(end));
-            if (Crc32.HashToUInt32(bytes.AsSpan((at + 4)..end)) != checksum) return false;
-            var kind = Encoding.Latin1.GetString(bytes, at + 4, 4);
-            if (!ReadChunk(kind, (at + 8)..end)) return false;
-            if (kind == "IEND") return true;
-            at = end + 4;
+            if (Crc32.HashToUInt32(chunk.KindAndBody) != chunk.Checksum || !ReadChunk(chunk)) return false;
+            if (chunk.Is("IEND"u8)) return true;
         }
         return false;
     }
 
-    private bool ReadChunk(string kind, Range body)
+    private bool ReadChunk(PngChunk chunk)
     {
+        var (kind, body) = (Encoding.Latin1.GetString(chunk.Kind), chunk.BodyRange);
         if (kind == "iCCP") return Profile.IsEmpty && _data.Count == 0 && ReadProfile(body);
-        if (kind is "tEXt" or "zTXt" or "iTXt")
+        if (chunk.IsText)
         {
             // libvips reads XMP from these chunks, and other programs store Exif in a "Raw profile".
-            _hasMetadata |= bytes.AsSpan(body).StartsWith("XML:"u8);
-            return !bytes.AsSpan(body).StartsWith("Raw profile"u8);
+            _hasMetadata |= chunk.Body.StartsWith("XML:"u8);
+            return !chunk.Body.StartsWith("Raw profile"u8);
         }
         _hasMetadata |= kind == "eXIf";
         if (kind != "IDAT") return HarmlessChunks.Contains(kind);
-        var isAdjacent = _data.Count == 0 || _data[^1].End.Value + ChunkOverhead == body.Start.Value;
+        var isAdjacent = _data.Count == 0 || _data[^1].End.Value + PngChunk.FramingBytes == body.Start.Value;
         _data.Add(body);
         return isAdjacent;
     }

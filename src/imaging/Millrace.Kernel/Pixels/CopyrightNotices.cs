@@ -3,6 +3,7 @@ using System.Text;
 using System.Xml;
 using System.Xml.Linq;
 using Millrace.Imaging.Formats.Tiff;
+using Millrace.Imaging.Formats.Xmp;
 using Millrace.Imaging.Info;
 
 namespace Millrace.Kernel.Pixels;
@@ -11,8 +12,6 @@ namespace Millrace.Kernel.Pixels;
 /// <param name="Iptc">A block of Photoshop image resources, or of bare records if the source had those.</param>
 internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]? Iptc)
 {
-    private const int BytesMax = 1 << 20;
-    private const int DepthMax = 64;
     private const string PacketStart = "<?xpacket begin=\"\uFEFF\" id=\"W5M0MpCehiHzreSzNTczkc9d\"?>";
     private const string PacketEnd = "<?xpacket end=\"w\"?>";
     private const byte RecordMark = 0x1C;
@@ -24,7 +23,7 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
     private static readonly byte[] RetainedDatasets = [80, 110, 115, 116];
     private static readonly byte[] CharacterSetDataset = [1, 90];
 
-    private static readonly XNamespace Rdf = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
+    private static readonly XNamespace Rdf = XmpDocument.Rdf;
     private static readonly XNamespace Meta = "adobe:ns:meta/";
     private static readonly XNamespace Core = "http://purl.org/dc/elements/1.1/";
     private static readonly XNamespace Photoshop = "http://ns.adobe.com/photoshop/1.0/";
@@ -57,7 +56,7 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
             Copy("Credit", Photoshop + "Credit", texts => texts),
             Copy("Source", Photoshop + "Source", texts => texts),
         ];
-        var own = Xmp is null ? [] : FindNotices(XDocument.Parse(Encoding.UTF8.GetString(Xmp)));
+        var own = FindNotices(Xmp);
         return new(Exif, WriteXmp([.. own.Concat(copies.OfType<XElement>()).DistinctBy(each => each.Name)]), Iptc);
 
         XElement? Copy(string field, XName name, Func<IEnumerable<string>, object> wrap) =>
@@ -98,35 +97,8 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
         return [.. head, .. kept, .. new byte[kept.Length & 1]];
     }
 
-    private static byte[]? FilterXmp(ReadOnlySpan<byte> packet)
-    {
-        if (packet.Length is 0 or > BytesMax) return null;
-        try
-        {
-            var settings = new XmlReaderSettings { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null };
-            using var text = new MemoryStream(packet.TrimEnd((byte)0).ToArray());
-            if (IsTooDeep(text, settings)) return null;
-            text.Position = 0;
-            using var reader = XmlReader.Create(text, settings);
-            var kept = FindNotices(XDocument.Load(reader));
-            return kept.Length == 0 ? null : WriteXmp(kept);
-        }
-        catch (XmlException)
-        {
-            return null;
-        }
-    }
-
-    // Building and copying a tree takes quadratic time and one stack frame per level.
-    private static bool IsTooDeep(Stream text, XmlReaderSettings settings)
-    {
-        using var reader = XmlReader.Create(text, settings);
-        while (reader.Read())
-        {
-            if (reader.Depth > DepthMax) return true;
-        }
-        return false;
-    }
+    private static byte[]? FilterXmp(ReadOnlySpan<byte> packet) =>
+        FindNotices(packet) is { Length: > 0 } kept ? WriteXmp(kept) : null;
 
     private static byte[] WriteXmp(XElement[] notices)
     {
@@ -143,10 +115,10 @@ internal sealed record CopyrightNotices(ExifCopyright Exif, byte[]? Xmp, byte[]?
         static XAttribute Declare(string prefix, XNamespace name) => new(XNamespace.Xmlns + prefix, name.NamespaceName);
     }
 
-    // Nested descriptions belong to other images. Exiv2 rejects a packet that repeats a property.
-    private static XElement[] FindNotices(XDocument document)
+    // Exiv2 rejects a packet that repeats a property.
+    private static XElement[] FindNotices(ReadOnlySpan<byte> packet)
     {
-        var descriptions = document.Descendants(Rdf + "RDF").Elements(Rdf + "Description").ToList();
+        var descriptions = XmpDocument.ReadDescriptions(packet);
         return
         [
             .. descriptions.Attributes().Select(attribute => new XElement(attribute.Name, attribute.Value))

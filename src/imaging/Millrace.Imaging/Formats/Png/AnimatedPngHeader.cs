@@ -5,10 +5,6 @@ namespace Millrace.Imaging.Formats.Png;
 /// </summary>
 internal static class AnimatedPngHeader
 {
-    private const int FirstChunk = 8;
-    private const int ChunkOverhead = 12;
-    private const int ChunksCap = 1024;
-
     /// <summary>Reads the dimensions, interlace method and frame count.</summary>
     public static Result<ImageHeader, ProbeError> Read(ReadOnlySpan<byte> bytes)
     {
@@ -22,25 +18,11 @@ internal static class AnimatedPngHeader
     /// Returns whether the default image is a poster, which only viewers without support for animation display.
     /// </summary>
     public static bool HasPoster(ReadOnlySpan<byte> bytes) =>
-        ReadFrameCount(bytes) > 0 && FindChunk(bytes, "fcTL"u8) is null;
+        ReadFrameCount(bytes) > 0 && PngChunks.FindInHeader(bytes, "fcTL"u8).IsEmpty;
 
     // Returns 0 if the image is not animated.
     private static int ReadFrameCount(ReadOnlySpan<byte> bytes) =>
-        FindChunk(bytes, "acTL"u8) is { } at && new ByteReader(bytes).TryUInt32(at, out var frames)
+        new ByteReader(PngChunks.FindInHeader(bytes, "acTL"u8)).TryUInt32(0, out var frames)
             ? (int)Math.Min(frames, ImageHeader.FramesCap)
             : 0;
-
-    // Returns the offset of the data of a chunk that precedes the pixel data.
-    private static long? FindChunk(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> kind)
-    {
-        var reader = new ByteReader(bytes);
-        long position = FirstChunk;
-        for (var chunk = 0; chunk < ChunksCap && reader.TryUInt32(position, out var size); chunk++)
-        {
-            if (reader.MatchesAt(position + 4, "IDAT"u8)) break;
-            if (reader.MatchesAt(position + 4, kind)) return position + 8;
-            position += ChunkOverhead + (long)size;
-        }
-        return null;
-    }
 }

@@ -1,3 +1,5 @@
+using static Millrace.Imaging.Formats.Png.PngChunks;
+
 namespace Millrace.Imaging.Formats.Png;
 
 /// <summary>
@@ -8,9 +10,6 @@ namespace Millrace.Imaging.Formats.Png;
 internal static class PngHeader
 {
     private const int HeaderEnd = 33;
-    private const int Signature = 8;
-    private const int ChunkOverhead = 12;
-    private const int ChunksCap = 1024;
     private const double Scale = 100_000;
 
     /// <summary>Reads the dimensions and the interlace method.</summary>
@@ -34,26 +33,13 @@ internal static class PngHeader
     /// </summary>
     public static ColorDescription? ReadColor(ReadOnlySpan<byte> bytes)
     {
-        var reader = new ByteReader(bytes);
-        var hasProfile = !FindChunk(reader, "iCCP"u8).IsEmpty;
-        if (ReadCodePoints(FindChunk(reader, "cICP"u8)) is { } coding)
+        var hasProfile = !FindInHeader(bytes, "iCCP"u8).IsEmpty;
+        if (ReadCodePoints(FindInHeader(bytes, "cICP"u8)) is { } coding)
             return coding == ColorDescription.Srgb && !hasProfile ? null : coding;
-        return !hasProfile && FindChunk(reader, "sRGB"u8).IsEmpty && ReadGamma(FindChunk(reader, "gAMA"u8)) is { } gamma
-            ? ColorDescription.FromGamma(gamma, ReadChromaticities(FindChunk(reader, "cHRM"u8)))
+        if (hasProfile || !FindInHeader(bytes, "sRGB"u8).IsEmpty) return null;
+        return ReadGamma(FindInHeader(bytes, "gAMA"u8)) is { } gamma
+            ? ColorDescription.FromGamma(gamma, ReadChromaticities(FindInHeader(bytes, "cHRM"u8)))
             : null;
-    }
-
-    // Returns the body of a chunk before the pixel data, or an empty span.
-    private static ReadOnlySpan<byte> FindChunk(ByteReader reader, ReadOnlySpan<byte> kind)
-    {
-        long position = Signature;
-        for (var chunk = 0; chunk < ChunksCap && reader.TryUInt32(position, out var size); chunk++)
-        {
-            if (reader.MatchesAt(position + 4, "IDAT"u8)) break;
-            if (reader.MatchesAt(position + 4, kind)) return reader.Slice(position + 8, size);
-            position += ChunkOverhead + (long)size;
-        }
-        return [];
     }
 
     // Browsers ignore a chunk with reserved or unspecified code points, and one that does not declare full-range RGB.

@@ -5,19 +5,15 @@ namespace Millrace.Imaging.Formats.Png;
 /// <summary>Reads the Author and Copyright text of a PNG. Compressed text is ignored.</summary>
 public static class PngNotices
 {
-    private const int Signature = 8;
-    private const int ChunkOverhead = 12;
-
     public static ExifCopyright Read(ReadOnlySpan<byte> png)
     {
-        var reader = new ByteReader(png);
         var (author, copyright) = ((string?)null, (string?)null);
-        for (long at = Signature; reader.TryUInt32(at, out var size); at += ChunkOverhead + (long)size)
+        foreach (var chunk in new PngChunks(png))
         {
-            var isInternational = reader.MatchesAt(at + 4, "iTXt"u8);
-            if (!isInternational && !reader.MatchesAt(at + 4, "tEXt"u8)) continue;
-            author ??= ReadText(reader.Slice(at + 8, size), "Author\0"u8, isInternational);
-            copyright ??= ReadText(reader.Slice(at + 8, size), "Copyright\0"u8, isInternational);
+            var isInternational = chunk.Is("iTXt"u8);
+            if (!isInternational && !chunk.Is("tEXt"u8)) continue;
+            author ??= ReadText(chunk.Body, "Author\0"u8, isInternational);
+            copyright ??= ReadText(chunk.Body, "Copyright\0"u8, isInternational);
         }
         return new(author, copyright);
     }

@@ -1,8 +1,10 @@
-using System.Buffers.Text;
+using System.Globalization;
 using Millrace.Imaging.Formats.Heif;
 using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Png;
+using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Video;
+using Millrace.Imaging.Formats.Xmp;
 
 namespace Millrace.Imaging.Formats.Probing;
 
@@ -14,7 +16,7 @@ public static class HdrProbe
 
     private const ushort HeadroomTag = 33;
     private const ushort GainTag = 48;
-    private const int EntryBytes = 12;
+    private const int NoteHeaderBytes = 14;
     private const int HeadroomMax = 1024;
 
     private static ReadOnlySpan<byte> AppleHeadroom => ":HDRGainMapHeadroom"u8;
@@ -44,13 +46,17 @@ public static class HdrProbe
     /// </summary>
     public static double? ReadAppleStops(ReadOnlySpan<byte> file) => ReadStopsInXmp(file) ?? ReadStopsInNote(file);
 
-    // The property is a factor, in an element or an attribute.
-    private static double? ReadStopsInXmp(ReadOnlySpan<byte> file) =>
-        file.IndexOf(AppleHeadroom) is >= 0 and var at
-        && Utf8Parser.TryParse(file[(at + AppleHeadroom.Length)..].TrimStart(">=\"' \t\r\n"u8), out double gain, out _)
-        && gain is >= 1 and <= HeadroomMax
-            ? Math.Log2(gain)
-            : null;
+    // The property is a factor.
+    private static double? ReadStopsInXmp(ReadOnlySpan<byte> file)
+    {
+        for (var scanner = new XmpScanner(file); scanner.MoveNext();)
+        {
+            if (!scanner.Name.EndsWith(AppleHeadroom)) continue;
+            var isNumber = double.TryParse(file[scanner.Value], CultureInfo.InvariantCulture, out var gain);
+            return isNumber && gain is >= 1 and <= HeadroomMax ? Math.Log2(gain) : null;
+        }
+        return null;
+    }
 
     // Apple publishes the formula, whose inputs are two tags of the maker note.
     private static double? ReadStopsInNote(ReadOnlySpan<byte> file)
@@ -74,18 +80,12 @@ public static class HdrProbe
         && (jpeg.IndexOf(JpegSegments.GainMapName) >= 0 || jpeg.IndexOf("ns.adobe.com/hdr-gain-map/"u8) >= 0
             || jpeg.IndexOf(AppleVersion) >= 0);
 
-    // The note has a header of 14 bytes, followed by a TIFF directory.
+    // The fractions of the note are signed.
     private static double? ReadFraction(ByteReader note, ushort tag)
     {
-        note.TryUInt16(14, out var count);
-        for (var entry = 16; count > 0 && note.TryUInt16(entry, out var found); count--, entry += EntryBytes)
-        {
-            if (found == tag && note.TryUInt32(entry + 8, out var at) && note.TryUInt32(at, out var numerator)
-                && note.TryUInt32(at + 4L, out var denominator) && denominator != 0)
-            {
-                return (double)(int)numerator / (int)denominator;
-            }
-        }
-        return null;
+        if (TiffDirectory.FindEntry(note, NoteHeaderBytes, tag) is not { } entry) return null;
+        note.TryUInt32(entry.Start, out var numerator);
+        note.TryUInt32(entry.Start + 4, out var denominator);
+        return denominator == 0 ? null : (double)(int)numerator / (int)denominator;
     }
 }

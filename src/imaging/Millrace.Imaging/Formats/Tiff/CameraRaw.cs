@@ -7,7 +7,6 @@ namespace Millrace.Imaging.Formats.Tiff;
 internal static class CameraRaw
 {
     private const int DirectoriesCap = 16;
-    private const ushort Short = 3;
     private const ushort SubfileTypeTag = 254;
     private const ushort CompressionTag = 259;
     private const ushort PhotometricTag = 262;
@@ -73,21 +72,15 @@ internal static class CameraRaw
                 || ReadValues(reader, directory, DngVersionTag).Count > 0));
 
     private static bool HasSensorData(ByteReader reader, uint directory) =>
-        (ReadValues(reader, directory, PhotometricTag) is [var photometric] && SensorData.Contains(photometric))
-        || (ReadValues(reader, directory, CompressionTag) is [var compression] && Compressions.Contains(compression));
+        (ReadValues(reader, directory, PhotometricTag) is [var photometric, ..] && SensorData.Contains(photometric))
+        || (ReadValues(reader, directory, CompressionTag) is [var scheme, ..] && Compressions.Contains(scheme));
 
-    // Reads one 16-bit value, or the first 32-bit values of a tag. For other types, only the count is meaningful.
+    // Reads the first values of a tag.
     private static List<uint> ReadValues(ByteReader reader, long directory, ushort tag)
     {
         if (TiffDirectory.FindEntry(reader, directory, tag) is not { } entry) return [];
-        reader.TryUInt16(entry + 2, out var type);
-        reader.TryUInt32(entry + 4, out var count);
-        if (type == Short) return reader.TryUInt16(entry + 8, out var small) ? [small] : [];
-        reader.TryUInt32(entry + 8, out var value);
-        if (count == 1) return [value];
         var values = new List<uint>();
-        for (var i = 0; i < Math.Min(count, DirectoriesCap); i++)
-            values.Add(reader.TryUInt32(value + (4L * i), out var each) ? each : 0);
+        for (var i = 0; i < Math.Min(entry.Count, DirectoriesCap); i++) values.Add((uint)entry.Read(reader, i));
         return values;
     }
 }

@@ -8,9 +8,7 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
 {
     private const ushort ArtistTag = 0x013B;
     private const ushort CopyrightTag = 0x8298;
-    private const ushort Ascii = 2;
     private const int HeaderBytes = 8;
-    private const int EntryBytes = 12;
 
     // With this limit, both fields fit in one JPEG segment.
     private const int FieldBytesMax = 10_000;
@@ -21,8 +19,7 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
     /// <param name="tiff">The Exif data, starting at its TIFF header or at the identifier before it.</param>
     public static ExifCopyright Read(ReadOnlySpan<byte> tiff)
     {
-        if (tiff.StartsWith("Exif\0\0"u8)) tiff = tiff[6..];
-        var reader = new ByteReader(tiff, littleEndian: tiff.StartsWith("II"u8));
+        var reader = TiffDirectory.OpenExif(tiff);
         return new(ReadField(reader, ArtistTag), ReadField(reader, CopyrightTag));
     }
 
@@ -34,13 +31,13 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
     {
         if (IsEmpty) return tiff;
         var isLittle = tiff[0] == 'I';
-        var reader = new ByteReader(tiff, isLittle);
-        _ = reader.TryUInt32(4, out var first);
-        _ = reader.TryUInt16(first, out var count);
-        _ = reader.TryUInt32(first + 2L + (count * EntryBytes), out var next);
-        var entries = reader.Slice(first + 2L, count * EntryBytes).ToArray().Chunk(EntryBytes).ToList();
+        var reader = TiffDirectory.Open(tiff);
+        var old = new TiffEntries(reader, TiffDirectory.ReadFirst(reader));
+        var next = TiffDirectory.ReadField(reader, old.End);
+        var entries = new List<(ushort Tag, byte[] Bytes)>();
+        foreach (var entry in old) entries.Add((entry.Tag, reader.Slice(entry.Position, old.EntryBytes).ToArray()));
         var (fields, values, directory) = (GetFields(), new List<byte>(), (tiff.Length + 1) & ~1);
-        var start = directory + 2 + ((count + fields.Count) * EntryBytes) + sizeof(int);
+        var start = directory + 2 + ((entries.Count + fields.Count) * old.EntryBytes) + sizeof(int);
         foreach (var (tag, value) in fields)
         {
             var place = new byte[4];
@@ -49,13 +46,13 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
                 place = Encode(start + values.Count, 4);
                 values.AddRange([.. value, .. new byte[value.Length & 1]]);
             }
-            entries.Add([.. Encode(tag, 2), .. Encode(Ascii, 2), .. Encode(value.Length, 4), .. place]);
+            entries.Add((tag, [.. Encode(tag, 2), .. Encode(TiffEntry.Text, 2), .. Encode(value.Length, 4), .. place]));
         }
-        var sorted = entries.OrderBy(entry => isLittle ? (entry[1], entry[0]) : (entry[0], entry[1]));
+        var sorted = entries.OrderBy(entry => entry.Tag).SelectMany(entry => entry.Bytes).ToArray();
         return
         [
             .. tiff.AsSpan(0, 4), .. Encode(directory, 4), .. tiff.AsSpan(HeaderBytes), .. new byte[tiff.Length & 1],
-            .. Encode(entries.Count, 2), .. sorted.SelectMany(entry => entry).ToArray(), .. Encode(next, 4), .. values,
+            .. Encode(entries.Count, 2), .. sorted, .. Encode(next, 4), .. values,
         ];
 
         byte[] Encode(long number, int length) =>
@@ -69,17 +66,10 @@ public sealed record ExifCopyright(string? Artist, string? Copyright)
             .Select(field => (field.Tag, Encoding.UTF8.GetBytes(field.Text + '\0'))),
     ];
 
-    private static string? ReadField(ByteReader reader, ushort target)
-    {
-        if (!reader.TryUInt32(4, out var first) || !reader.TryUInt16(first, out var count)) return null;
-        for (var at = first + 2L; count > 0 && reader.TryUInt32(at + 8, out var offset); count--, at += EntryBytes)
-        {
-            // A value of up to four bytes is stored in place of its offset.
-            if (reader.TryUInt16(at, out var tag) && tag == target && reader.TryUInt32(at + 4, out var length))
-                return Decode(reader.Slice(length <= 4 ? at + 8 : offset, length));
-        }
-        return null;
-    }
+    private static string? ReadField(ByteReader reader, ushort tag) =>
+        TiffDirectory.FindEntry(reader, TiffDirectory.ReadFirst(reader), tag) is { } entry
+            ? Decode(reader.Slice(entry.Start, entry.Length))
+            : null;
 
     // If the Copyright field names no photographer, an editor's name follows it.
     internal static string? Decode(ReadOnlySpan<byte> value)

@@ -8,17 +8,13 @@ public static class ExifDimensions
     private const ushort HeightTag = 0xA003;
 
     /// <summary>Overwrites the fields that exist.</summary>
-    /// <param name="tiff">The Exif data, starting at its TIFF header or at the identifier before it.</param>
-    public static void Set(Span<byte> tiff, int width, int height)
+    /// <param name="exif">The Exif data, starting at its TIFF header or at the identifier before it.</param>
+    public static void Set(Span<byte> exif, int width, int height)
     {
-        if (tiff.StartsWith("Exif\0\0"u8)) tiff = tiff[6..];
-        var isLittle = tiff.StartsWith("II"u8);
-        var reader = new ByteReader(tiff, isLittle);
-        if (!reader.TryUInt32(4, out var first) || TiffEntry.Find(reader, first, DirectoryTag) is not { } link) return;
-        foreach (var (tag, value) in (ReadOnlySpan<(ushort, long)>)[(WidthTag, width), (HeightTag, height)])
-        {
-            if (TiffEntry.Find(reader, link.Read(reader), tag) is not { } entry) continue;
-            TiffEntry.WriteNumber(tiff.Slice((int)entry.Start, entry.Size), value, isLittle);
-        }
+        var reader = TiffDirectory.OpenExif(exif);
+        if (TiffEntry.Find(reader, TiffDirectory.ReadFirst(reader), DirectoryTag) is not { } link) return;
+        var tiff = exif[^reader.Length..];
+        TiffEntry.Find(reader, link.Read(reader), WidthTag)?.Write(tiff, width);
+        TiffEntry.Find(reader, link.Read(reader), HeightTag)?.Write(tiff, height);
     }
 }

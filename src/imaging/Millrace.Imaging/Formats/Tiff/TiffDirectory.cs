@@ -11,7 +11,13 @@ internal static class TiffDirectory
     private const int ReducedOrMask = 1 | 4;
     private const int Reduced = 2;
 
+    public static ReadOnlySpan<byte> ExifName => "Exif\0\0"u8;
+
     public static ByteReader Open(ReadOnlySpan<byte> tiff) => new(tiff, littleEndian: tiff.StartsWith("II"u8));
+
+    /// <param name="exif">The Exif data, starting at its TIFF header or at the identifier before it.</param>
+    public static ByteReader OpenExif(ReadOnlySpan<byte> exif) =>
+        Open(exif.StartsWith(ExifName) ? exif[ExifName.Length..] : exif);
 
     public static bool IsBig(ByteReader reader) => reader.TryUInt16(2, out var version) && version == BigVersion;
 
@@ -21,10 +27,13 @@ internal static class TiffDirectory
     /// <summary>Reads an offset or an entry's count. Returns 0 if it is truncated.</summary>
     public static long ReadField(ByteReader reader, long at) => TiffEntry.ReadNumber(reader, at, GetFieldBytes(reader));
 
+    /// <summary>Returns the declared offset of the first directory.</summary>
+    public static long ReadFirst(ByteReader reader) => ReadField(reader, GetFieldBytes(reader));
+
     /// <summary>Returns the offset of the first directory, or null if that directory is truncated.</summary>
     public static long? FindFirst(ByteReader reader)
     {
-        var first = ReadField(reader, GetFieldBytes(reader));
+        var first = ReadFirst(reader);
         return first > 0 && FindEnd(reader, first) <= reader.Length ? first : null;
     }
 
@@ -38,7 +47,7 @@ internal static class TiffDirectory
     /// <summary>Returns whether the file ends before the end of one of its directories.</summary>
     public static bool IsAnyTruncated(ByteReader reader)
     {
-        var directory = ReadField(reader, GetFieldBytes(reader));
+        var directory = ReadFirst(reader);
         for (var count = 0; directory > 0 && count < ImageHeader.FramesCap; count++)
         {
             var end = FindEnd(reader, directory);
@@ -48,16 +57,14 @@ internal static class TiffDirectory
         return false;
     }
 
-    /// <summary>Returns the offset of the first entry with the given tag.</summary>
+    /// <summary>Returns the first entry with a tag, whatever its type.</summary>
     /// <param name="entriesMax">The number of entries to search.</param>
-    public static long? FindEntry(ByteReader reader, long directory, ushort targetTag, int entriesMax = int.MaxValue)
+    public static TiffEntry? FindEntry(ByteReader reader, long directory, ushort tag, int entriesMax = int.MaxValue)
     {
-        var entries = Math.Min(CountEntries(reader, directory), entriesMax);
-        for (var i = 0; i < entries; i++)
+        var entries = new TiffEntries(reader, directory);
+        for (var i = 0; i < entriesMax && entries.MoveNext(); i++)
         {
-            var entry = Locate(reader, directory, i);
-            if (!reader.TryUInt16(entry, out var tag)) break;
-            if (tag == targetTag) return entry;
+            if (entries.Tag == tag) return entries.Current;
         }
         return null;
     }
@@ -86,19 +93,8 @@ internal static class TiffDirectory
         && ReadType(reader, directory, SubfileTypeTag) != Reduced;
 
     // Entries are sorted, and the two tags are the lowest. Searching further could take quadratic time.
-    private static long ReadType(ByteReader reader, long directory, ushort tag)
-    {
-        if (FindEntry(reader, directory, tag, entriesMax: 2) is not { } entry) return 0;
-        return TiffEntry.At(reader, entry)?.Read(reader) ?? 0;
-    }
+    private static long ReadType(ByteReader reader, long directory, ushort tag) =>
+        TiffEntry.Find(reader, directory, tag, entriesMax: 2)?.Read(reader) ?? 0;
 
-    // The offset of the next directory follows the entries.
-    private static long FindEnd(ByteReader reader, long directory) =>
-        Locate(reader, directory, CountEntries(reader, directory));
-
-    private static int CountEntries(ByteReader reader, long directory) =>
-        (int)Math.Min(TiffEntry.ReadNumber(reader, directory, IsBig(reader) ? 8 : 2), ushort.MaxValue);
-
-    private static long Locate(ByteReader reader, long directory, long index) =>
-        IsBig(reader) ? directory + 8 + (index * 20) : directory + 2 + (index * TiffEntry.Bytes);
+    private static long FindEnd(ByteReader reader, long directory) => new TiffEntries(reader, directory).End;
 }

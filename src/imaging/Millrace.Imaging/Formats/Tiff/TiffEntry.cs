@@ -1,37 +1,48 @@
 namespace Millrace.Imaging.Formats.Tiff;
 
-/// <summary>A directory entry of a TIFF with integer values. Like libtiff, it accepts all sizes.</summary>
-/// <param name="Start">The file offset of the first value.</param>
-/// <param name="Size">The number of bytes per value.</param>
-internal readonly record struct TiffEntry(long Start, long Count, int Size)
+/// <summary>An entry of a TIFF directory. Its values can lie outside the data.</summary>
+/// <param name="Position">The offset of the entry itself.</param>
+/// <param name="Start">The offset of the first value.</param>
+internal readonly record struct TiffEntry(long Position, ushort Tag, ushort Type, long Count, long Start)
 {
-    /// <summary>The length of an entry in a classic TIFF.</summary>
-    public const int Bytes = 12;
+    public const ushort Text = 2;
+    public const ushort Short = 3;
 
     private const ushort Rational = 5;
 
-    // The size of each integer type, or 0 for the other types.
-    private static ReadOnlySpan<byte> Sizes => [0, 1, 0, 2, 4, 0, 1, 0, 2, 4, 0, 0, 0, 0, 0, 0, 8, 8];
+    /// <summary>The number of bytes per value, or 0 if the type is invalid.</summary>
+    public int Size => Type < Sizes.Length ? Sizes[Type] : 0;
 
-    /// <summary>Returns the first entry with a tag, or null if there is none or it has no integers.</summary>
-    public static TiffEntry? Find(ByteReader reader, long directory, ushort tag) =>
-        TiffDirectory.FindEntry(reader, directory, tag) is { } entry ? At(reader, entry) : null;
+    /// <summary>The number of bytes of all values.</summary>
+    public long Length => Count * Size;
 
-    /// <summary>Returns the entry at an offset, or null if it has no integers.</summary>
-    public static TiffEntry? At(ByteReader reader, long entry)
+    private static ReadOnlySpan<byte> Sizes => [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8, 4, 0, 0, 8, 8, 8];
+
+    // Like libtiff, Millrace accepts an integer of any size and sign.
+    private bool IsInteger => Type is 1 or 3 or 4 or 6 or 8 or 9 or 16 or 17;
+
+    /// <summary>Returns the first entry with a tag, or null unless it exists and all its integers do.</summary>
+    public static TiffEntry? Find(ByteReader reader, long directory, ushort tag, int entriesMax = int.MaxValue) =>
+        TiffDirectory.FindEntry(reader, directory, tag, entriesMax) is { IsInteger: true } entry && entry.Fits(reader)
+            ? entry
+            : null;
+
+    public static TiffEntry At(ByteReader reader, long position)
     {
-        reader.TryUInt16(entry + 2, out var type);
-        return Locate(reader, entry, type < Sizes.Length ? Sizes[type] : 0);
+        reader.TryUInt16(position, out var tag);
+        reader.TryUInt16(position + 2, out var type);
+        var fieldBytes = TiffDirectory.GetFieldBytes(reader);
+        var field = position + 4 + fieldBytes;
+        var entry = new TiffEntry(position, tag, type, ReadNumber(reader, position + 4, fieldBytes), field);
+        // Values that fit are stored in the entry itself.
+        return entry.Length <= fieldBytes ? entry : entry with { Start = ReadNumber(reader, field, fieldBytes) };
     }
 
-    /// <summary>Returns the value of a tag that is a fraction, or NaN if there is none.</summary>
-    public static double ReadFraction(ByteReader reader, long directory, ushort tag)
-    {
-        if (TiffDirectory.FindEntry(reader, directory, tag) is not { } entry) return double.NaN;
-        reader.TryUInt16(entry + 2, out var type);
-        if (type != Rational || Locate(reader, entry, size: 8) is not { } value) return double.NaN;
-        return (double)ReadNumber(reader, value.Start, 4) / ReadNumber(reader, value.Start + 4, 4);
-    }
+    /// <summary>Returns the value of a tag that is an unsigned fraction, or NaN if there is none.</summary>
+    public static double ReadFraction(ByteReader reader, long directory, ushort tag) =>
+        TiffDirectory.FindEntry(reader, directory, tag) is { Type: Rational } entry && entry.Fits(reader)
+            ? (double)ReadNumber(reader, entry.Start, 4) / ReadNumber(reader, entry.Start + 4, 4)
+            : double.NaN;
 
     /// <summary>Returns an unsigned number of at most 32 bits, or 0 if it is truncated.</summary>
     public static long ReadNumber(ByteReader reader, long at, int size) => size switch
@@ -43,22 +54,22 @@ internal readonly record struct TiffEntry(long Start, long Count, int Size)
         _ => 0,
     };
 
-    /// <summary>Overwrites a field with an unsigned number.</summary>
-    public static void WriteNumber(Span<byte> field, long value, bool isLittleEndian)
+    /// <summary>Overwrites an unsigned number, unless it is truncated.</summary>
+    /// <param name="tiff">The data from its TIFF header on.</param>
+    public static void WriteNumber(Span<byte> tiff, long at, int size, long value)
     {
-        for (var i = 0; i < field.Length; i++) field[isLittleEndian ? i : ^(i + 1)] = (byte)(value >> (8 * i));
+        if (at + size > tiff.Length) return;
+        var field = tiff.Slice((int)at, size);
+        var isLittleEndian = tiff.StartsWith("II"u8);
+        for (var i = 0; i < size; i++) field[isLittleEndian ? i : ^(i + 1)] = (byte)(value >> (8 * i));
     }
 
-    /// <summary>Returns a value as an unsigned number of at most 32 bits.</summary>
-    public long Read(ByteReader reader, int index = 0) => ReadNumber(reader, Start + ((long)index * Size), Size);
+    /// <summary>Returns a value as an unsigned number of at most 32 bits, or 0 if there is none.</summary>
+    public long Read(ByteReader reader, int index = 0) =>
+        index < Count ? ReadNumber(reader, Start + ((long)index * Size), Size) : 0;
 
-    private static TiffEntry? Locate(ByteReader reader, long entry, int size)
-    {
-        var fieldBytes = TiffDirectory.GetFieldBytes(reader);
-        var count = TiffDirectory.ReadField(reader, entry + 4);
-        var (field, length) = (entry + 4 + fieldBytes, count * size);
-        // Values that fit are stored in the entry itself.
-        var start = length <= fieldBytes ? field : TiffDirectory.ReadField(reader, field);
-        return length > 0 && start + length <= reader.Length ? new(start, count, size) : null;
-    }
+    /// <summary>Overwrites the first value.</summary>
+    public void Write(Span<byte> tiff, long value) => WriteNumber(tiff, Start, Size, value);
+
+    private bool Fits(ByteReader reader) => Length > 0 && Start + Length <= reader.Length;
 }

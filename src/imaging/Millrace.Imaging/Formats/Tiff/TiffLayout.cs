@@ -20,7 +20,6 @@ public sealed record TiffLayout
     internal const int OldJpeg = 6;
     internal const int Jpeg = 7;
 
-    private const ushort OrientationTag = 274;
     private const ushort XResolutionTag = 282;
     private const ushort YResolutionTag = 283;
     private const ushort TileHeightTag = 323;
@@ -139,7 +138,7 @@ public sealed record TiffLayout
             Width = width,
             Height = height,
             SquareSize = SquarePixels.GetSize(width, height, ReadPixelAspect(reader, at)),
-            Orientation = ReadFirst(reader, at, OrientationTag, ImageShape.Upright),
+            Orientation = ReadFirst(reader, at, ExifOrientation.Tag, ImageShape.Upright),
             Compression = compression,
             JpegStream = compression == OldJpeg ? FindJpegStream(reader, at) : null,
             TileWidth = ReadFirst(reader, at, TileWidthTag),

@@ -90,20 +90,14 @@ public static class TiffRelabeling
         var reader = TiffDirectory.Open(tiff);
         if (TiffDirectory.FindEntry(reader, page.Directory, tag) is not { } entry) return;
         var fieldBytes = TiffDirectory.GetFieldBytes(reader);
-        Write(tiff, entry + 2, size: 2, Long);
-        Write(tiff, entry + 4, fieldBytes, 1);
-        Write(tiff, entry + 4 + fieldBytes, size: 4, Math.Min(value, uint.MaxValue));
+        TiffEntry.WriteNumber(tiff, entry.Position + 2, size: 2, Long);
+        TiffEntry.WriteNumber(tiff, entry.Position + 4, fieldBytes, 1);
+        TiffEntry.WriteNumber(tiff, entry.Position + 4 + fieldBytes, size: 4, Math.Min(value, uint.MaxValue));
     }
 
     private static void Remove(byte[] tiff, TiffLayout page, ushort tag)
     {
         if (TiffDirectory.FindEntry(TiffDirectory.Open(tiff), page.Directory, tag) is { } entry)
-            Write(tiff, entry, size: 2, IgnoredTag + tag);
-    }
-
-    // The last entry of a truncated file can be incomplete, which libtiff reports.
-    private static void Write(byte[] tiff, long at, int size, long value)
-    {
-        if (at + size <= tiff.Length) TiffEntry.WriteNumber(tiff.AsSpan((int)at, size), value, tiff[0] == (byte)'I');
+            TiffEntry.WriteNumber(tiff, entry.Position, size: 2, IgnoredTag + tag);
     }
 }

@@ -50,10 +50,9 @@ public sealed record TiffStrips(int Compression, bool HasPredictor, int Rows, IR
 
     private static bool HasOnlyKnownTags(ByteReader reader, uint page)
     {
-        reader.TryUInt16(page, out var entries);
-        for (var i = 0; i < entries; i++)
+        foreach (var entry in new TiffEntries(reader, page))
         {
-            reader.TryUInt16(page + 2L + (i * TiffEntry.Bytes), out var tag);
+            var tag = entry.Tag;
             var isKnown = tag < FirstPrivateTag ? KnownTags.Contains(tag) : !PrivateLayoutTags.Contains(tag);
             if (!isKnown) return false;
         }

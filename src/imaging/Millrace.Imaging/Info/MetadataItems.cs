@@ -1,15 +1,17 @@
 using System.Text;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Formats.Gif;
 using Millrace.Imaging.Formats.Jpeg;
-using Millrace.Primitives;
+using Millrace.Imaging.Formats.Png;
+using Millrace.Imaging.Formats.Tiff;
 
-namespace Millrace.Convert;
+namespace Millrace.Imaging.Info;
 
 /// <summary>
 /// Compares the metadata of a result with that of its source. A kernel keeps only Exif, XMP and IPTC, and not in every
 /// format, so comments and other programs' blocks are copied here. The files can be damaged.
 /// </summary>
-internal static class MetadataItems
+public static class MetadataItems
 {
     private const int ExamplesMax = 3;
     private const int PngHeaderEnd = 33;
@@ -17,10 +19,11 @@ internal static class MetadataItems
     private const byte JpegApp0 = 0xE0;
     private const byte JpegScan = 0xDA;
     private const byte JpegComment = 0xFE;
-    private const byte GifExtension = 0x21;
-    private const byte GifImage = 0x2C;
-
-    private static ReadOnlySpan<byte> ExifName => "Exif\0\0"u8;
+    private const ushort SoftwareTag = 305;
+    private const ushort FirstPrivateTag = 0x8000;
+    private const ushort ExifTag = 0x8769;
+    private const ushort ProfileTag = 0x8773;
+    private const ushort GpsTag = 0x8825;
 
     /// <summary>Returns the result with all metadata of the source, or names what it cannot have.</summary>
     public static Result<byte[], string> CopyMissing(
@@ -62,7 +65,7 @@ internal static class MetadataItems
             _ => [],
         };
         if (file is [(byte)'I', _, 43, 0, ..] or [(byte)'M', _, 0, 43, ..]) return [new("the tags of a BigTIFF file")];
-        items.AddRange(TiffTags.ListFields(FindExif(file, format)).Select(name => new Item(name)));
+        items.AddRange(ListFields(TiffDirectory.OpenExif(FindExif(file, format))));
 
         // The XMP of a PNG is one of its texts, which can be compressed.
         if (format != ImageFormat.Png && file.IndexOf("<rdf:RDF"u8) >= 0) items.Add(new("XMP"));
@@ -72,11 +75,32 @@ internal static class MetadataItems
     private static ReadOnlySpan<byte> FindExif(ReadOnlySpan<byte> file, ImageFormat format)
     {
         if (format == ImageFormat.Tiff) return file;
-        if (format == ImageFormat.Jpeg)
-            return new ByteReader(JpegSegments.Find(file, JpegSegments.App1, ExifName)).From(ExifName.Length);
+        if (format == ImageFormat.Jpeg) return JpegSegments.Find(file, JpegSegments.App1, TiffDirectory.ExifName);
         var start = file.IndexOf("II*\0\b\0\0\0"u8);
         if (start < 0) start = file.IndexOf("MM\0*\0\0\0\b"u8);
         return new ByteReader(file).From(start);
+    }
+
+    // Lists the fields that describe the picture, as opposed to its encoding.
+    private static List<Item> ListFields(ByteReader tiff)
+    {
+        List<Item> items = [];
+        HashSet<ushort> seen = [];
+        foreach (var entry in new TiffEntries(tiff, TiffDirectory.ReadFirst(tiff)))
+        {
+            if (!seen.Add(entry.Tag) || entry.Tag is SoftwareTag or ProfileTag) continue;
+            if (entry.Tag is ExifTag or GpsTag)
+            {
+                var kind = entry.Tag == ExifTag ? "Exif" : "GPS";
+                foreach (var field in new TiffEntries(tiff, entry.Read(tiff)))
+                    items.Add(new($"{kind} tag 0x{field.Tag:X4}"));
+            }
+            else if (entry.Type == TiffEntry.Text || entry.Tag >= FirstPrivateTag)
+            {
+                items.Add(new($"TIFF tag 0x{entry.Tag:X4}"));
+            }
+        }
+        return items;
     }
 
     private static List<Item> ListJpeg(ReadOnlySpan<byte> file)
@@ -97,8 +121,8 @@ internal static class MetadataItems
     }
 
     private static bool IsWrittenByEncoder(ReadOnlySpan<byte> body) =>
-        body.StartsWith(ExifName) || body.StartsWith(JpegSegments.XmpName) || body.StartsWith("ICC_PROFILE\0"u8)
-        || body.StartsWith("Adobe"u8) || body.StartsWith(JpegSegments.IndexName)
+        body.StartsWith(TiffDirectory.ExifName) || body.StartsWith(JpegSegments.XmpName)
+        || body.StartsWith("ICC_PROFILE\0"u8) || body.StartsWith("Adobe"u8) || body.StartsWith(JpegSegments.IndexName)
         || body.StartsWith(JpegSegments.GainMapName);
 
     private static List<(byte Code, Range Range)> ListSegments(ReadOnlySpan<byte> file)
@@ -118,15 +142,10 @@ internal static class MetadataItems
 
     private static List<Item> ListPng(ReadOnlySpan<byte> file)
     {
-        const int framingBytes = 12;
         List<Item> items = [];
-        var reader = new ByteReader(file);
-        for (long at = 8; reader.TryUInt32(at, out var length); at += framingBytes + (long)length)
+        foreach (var chunk in new PngChunks(file))
         {
-            var chunk = reader.Slice(at, framingBytes + (long)length);
-            if (chunk.Length < framingBytes + (long)length) break;
-            if (Encoding.ASCII.GetString(chunk[4..8]) is "tEXt" or "zTXt" or "iTXt")
-                items.Add(new($"the text '{ReadName(chunk[8..])}'", chunk.ToArray()));
+            if (chunk.IsText) items.Add(new($"the text '{ReadName(chunk.Body)}'", chunk.Bytes.ToArray()));
         }
         return items;
     }
@@ -135,22 +154,19 @@ internal static class MetadataItems
     {
         List<Item> items = [];
         var reader = new ByteReader(file);
-        var at = GetGifHeaderEnd(reader);
-        while (reader.TryByte(at, out var kind) && kind is GifExtension or GifImage)
+        long at = GetGifHeaderEnd(reader);
+        while (reader.TryByte(at, out var kind) && kind is GifHeader.Extension or GifHeader.Image)
         {
             var start = at;
-            at += kind == GifExtension ? 2 : 11 + GetPaletteBytes(reader, at + 9);
-            while (reader.TryByte(at++, out var length) && length > 0) at += length;
+            at = GifHeader.SkipBlock(reader, start, kind == GifHeader.Image);
             var block = reader.Slice(start, at - start);
-            if (block is [GifExtension, 0xFE, .., 0]) items.Add(new("a comment", block.ToArray()));
+            if (block is [GifHeader.Extension, 0xFE, .., 0]) items.Add(new("a comment", block.ToArray()));
         }
         return items;
     }
 
-    private static int GetGifHeaderEnd(ByteReader gif) => 13 + GetPaletteBytes(gif, 10);
-
-    private static int GetPaletteBytes(ByteReader gif, long flagsAt) =>
-        gif.TryByte(flagsAt, out var flags) && flags >= 0x80 ? 6 << (flags & 7) : 0;
+    private static int GetGifHeaderEnd(ByteReader gif) =>
+        GifHeader.ScreenEnd + GifHeader.PaletteSize(gif, GifHeader.ScreenFlags);
 
     // A block starts with its name. Control characters would reach the terminal.
     private static string ReadName(ReadOnlySpan<byte> body)
