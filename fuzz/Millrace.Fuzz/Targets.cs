@@ -2,11 +2,13 @@ using System.Text;
 using Millrace.Billing.Plans;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Formats.Heif;
+using Millrace.Imaging.Formats.Jpeg;
 using Millrace.Imaging.Formats.Png;
 using Millrace.Imaging.Formats.Probing;
 using Millrace.Imaging.Formats.Tiff;
 using Millrace.Imaging.Formats.Webp;
 using Millrace.Imaging.Hdr;
+using Millrace.Imaging.Info;
 using Millrace.Imaging.Privacy;
 using Millrace.Imaging.Transforms;
 using Millrace.Jpeg.Codec;
@@ -35,6 +37,7 @@ internal static class Targets
         ["imgix"] = bytes => DialectInvariants.Check(new ImgixDialect(), Encoding.UTF8.GetString(bytes)),
         ["inspect"] = bytes => InspectionInvariants.Check(Encoding.UTF8.GetString(bytes)),
         ["jpeg"] = Jpeg,
+        ["metadata"] = MetadataInvariants.Check,
         ["nextjs"] = bytes => ParseDialect("nextjs", bytes),
         ["pictureurl"] = ReadImageUrl,
         ["plans"] = ReadPlans,
@@ -137,6 +140,11 @@ internal static class Targets
         Require(HdrProbe.FindAppleGainMap(bytes) is [] or [0xFF, 0xD8, ..], "a gain map is not a JPEG");
         if (header is null) return;
         _ = HdrProbe.Detect(bytes, header.Format);
+        _ = Truncation.IsCertain(bytes, header.Format);
+        _ = EndMarker.IsMissing(bytes, header.Format);
+        if (header.Format == ImageFormat.Jpeg) _ = MultiPictureIndex.HasSecondView(bytes);
+        var merged = MetadataItems.CopyMissing(bytes, header.Format, bytes, header.Format);
+        Require(merged.Value?.Length == bytes.Length, "a file lacks its own metadata");
         Require(!(BareImage.Extract(bytes, header.Format)?.Length > bytes.Length), "removing metadata added bytes");
     }
 
