@@ -1,7 +1,7 @@
 # Builds Millrace and installs it on a minimal Debian. From the repository root:
 #   docker build -f packaging/container/Dockerfile -t millrace .
 # docs/install.md describes the build arguments and the target imgproxy.
-ARG BASE=debian:12-slim
+ARG BASE=debian:13-slim
 ARG SDK=mcr.microsoft.com/dotnet/sdk:11.0
 # The stage that provides the files: "source" compiles them, and "deb" unpacks the newest package in artifacts/package.
 # Buildah 1.28 ignores this default when it selects the stages, so pass the argument there.
@@ -9,7 +9,7 @@ ARG BUILD_FROM=source
 
 FROM ${SDK} AS sdk
 
-# The SDK's image has a newer glibc than BASE, so a kernel that is linked there might not start.
+# The SDK's image can have a newer glibc than BASE, so a kernel that is linked there might not start.
 FROM ${BASE} AS source
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
@@ -33,11 +33,11 @@ COPY packaging/container/imgproxy-omits /
 RUN cd /unpacked/usr/lib/millrace && rm -r $(grep -v '^#' /imgproxy-omits)
 
 FROM ${BASE} AS runtime
-# The alternatives cover Debian 12 and 13. The Liberation fonts have the metrics of Arial, Times New Roman and Courier.
+# The Liberation fonts have the metrics of Arial, Times New Roman and Courier.
 RUN apt-get update \
  && apt-get satisfy -y --no-install-recommends \
-      'ca-certificates, libgcc-s1, libseccomp2, libssl3t64 | libssl3, libstdc++6, zlib1g, libjxl0.11 | libjxl0.7' \
-      'libaom3, libdav1d7 | libdav1d6, libdeflate0, libwebp7' \
+      'ca-certificates, libgcc-s1, libseccomp2, libssl3t64, libstdc++6, zlib1g, libjxl0.11' \
+      'libaom3, libdav1d7, libdeflate0, libwebp7' \
       'fontconfig-config, fonts-dejavu-core, fonts-liberation, fonts-noto-core, fonts-noto-cjk, fonts-noto-color-emoji, libthai0' \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --uid 10001 --user-group --no-create-home --shell /usr/sbin/nologin millrace \
@@ -47,8 +47,7 @@ ARG HEIC=false
 RUN case "$HEIC" in \
       false) ;; \
       true) apt-get update \
-         && apt-get satisfy -y --no-install-recommends \
-              'libheif1, libheif-plugin-libde265 | libheif1 (<< 1.16), libheif-plugin-x265 | libheif1 (<< 1.16)' \
+         && apt-get satisfy -y --no-install-recommends 'libheif1, libheif-plugin-libde265, libheif-plugin-x265' \
          && rm -rf /var/lib/apt/lists/* ;; \
       *) echo "The build argument HEIC must be true or false, not '$HEIC'." >&2; exit 1 ;; \
     esac
@@ -57,7 +56,7 @@ ARG VIDEO=false
 RUN case "$VIDEO" in \
       false) ;; \
       true) apt-get update \
-         && apt-get satisfy -y --no-install-recommends 'libavformat61 | libavformat59, libswscale8 | libswscale6' \
+         && apt-get satisfy -y --no-install-recommends 'libavformat61, libswscale8' \
          && rm -rf /var/lib/apt/lists/* ;; \
       *) echo "The build argument VIDEO must be true or false, not '$VIDEO'." >&2; exit 1 ;; \
     esac
