@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Millrace.Edge.Delivery.PurgeState;
+using Millrace.Edge.Delivery.Sources;
 
 namespace Millrace.Edge.Delivery.Cache;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
-using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Pipeline;
 using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;

@@ -1,4 +1,3 @@
-using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Requests;
 using Millrace.Edge.Delivery.Sources;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Millrace.Edge.Delivery.Cache;
+namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>
 /// The directives of an origin's Cache-Control header that matter to a shared cache (RFC 9111, RFC 5861). A malformed
