@@ -28,7 +28,8 @@ public static class KernelBuild
 
     /// <summary>The command that installs FFmpeg's libraries.</summary>
     public const string InstallVideo =
-        "apt-get install libavformat59 libswscale6 (on Debian 13: libavformat61 libswscale8)";
+        "apt-get install libavformat59 libswscale6 (on Debian 13: libavformat61 libswscale8; "
+        + "on Ubuntu 24.04: libavformat60 libswscale7; on Ubuntu 26.04: libavformat62 libswscale9)";
 
     private const string InstallJxl = "apt-get install libjxl0.7 (on Debian 13: libjxl0.11)";
 
