@@ -17,8 +17,6 @@ internal static class ImageResponseHeaders
     // An SVG needs its inline styles and embedded images, but must not run scripts or load anything.
     private const string SandboxPolicy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; sandbox";
 
-    private const string DefaultFileName = "image";
-
     /// <summary>Sets the headers that a 304 response also has.</summary>
     public static void SetCommonHeaders(
         IHeaderDictionary headers, ImageRequest request, Representation representation, ImageServingOptions options)
@@ -96,7 +94,7 @@ internal static class ImageResponseHeaders
 
     private static string GetContentDisposition(ImageRequest request, ImageFormat? format)
     {
-        var original = GetFileName(request.Url.Source);
+        var original = SourceFileName.Get(request.Url.Source);
         var dot = original.LastIndexOf('.');
         var name = (request.Url.FileName ?? (dot > 0 ? original[..dot] : original))
             + (format?.Extension() ?? (dot > 0 ? original[dot..] : ""));
@@ -115,15 +113,5 @@ internal static class ImageResponseHeaders
         if (origins.Contains("*")) headers.AccessControlAllowOrigin = "*";
         else if (origins.Count == 1) headers.AccessControlAllowOrigin = origins[0];
         else if (origins.Count > 1) headers.AppendCommaSeparatedValues("Vary", "Origin");
-    }
-
-    private static string GetFileName(string source)
-    {
-        var path = source.AsSpan(source.IndexOf("://", StringComparison.Ordinal) + 3);
-        var end = path.IndexOfAny('?', '#');
-        if (end >= 0) path = path[..end];
-        var slash = path.LastIndexOf('/');
-        var name = slash < 0 ? "" : Uri.UnescapeDataString(path[(slash + 1)..]);
-        return name.Length == 0 ? DefaultFileName : name;
     }
 }
