@@ -31,12 +31,12 @@ public sealed class PreparationTests : IAsyncLifetime
 
         await using var other = await EventServer.StartAsync(_edge.Server.Parts);
         (string Accept, string Format)[] browsers =
-            [("*/*", "png"), ("image/webp", "webp"), ("image/avif", "avif"), ("image/avif,image/webp,*/*", "webp")];
+            [("*/*", "png"), ("image/webp", "webp"), ("image/avif,image/webp,*/*", "webp")];
         foreach (var (accept, format) in browsers)
             AssertPrepared(await other.ViewAsync("w:20/f:auto", accept), "format=" + format);
         AssertPrepared(await other.ViewAsync("f:webp/w:20/cb:9f2c41d0"), "format=webp");
-        Assert.Equal(Converted.Distinct(), Converted);
-        Assert.Single(_edge.Jobs);
+        Assert.Equal(2, Converted.Count());
+        Assert.True(Assert.Single(_edge.Jobs).Value.IsPreparation);
         Assert.Equal(2, _edge.GetEvent().GetProperty("prepared").GetArrayLength());
         Assert.DoesNotContain(_edge.Store.Keys, key => key.EndsWith(".source", StringComparison.Ordinal));
     }
@@ -55,10 +55,10 @@ public sealed class PreparationTests : IAsyncLifetime
         await _edge.PutAsync(Prepared + string.Join(',', entries));
         await _edge.SettleAsync();
 
-        Assert.Equal((15 * 3) + 1, Converted.Count());
+        Assert.Equal((15 * 2) + 1, Converted.Count());
         Assert.Single(_edge.Jobs.Values, job => job.Watermark is not null);
         AssertPrepared(await _edge.ViewAsync(marked), "watermark");
-        AssertPrepared(await _edge.ViewAsync("w:25/f:auto", "image/avif"), "width=25");
+        AssertPrepared(await _edge.ViewAsync("w:25/f:auto", "image/webp"), "width=25");
     }
 
     [Fact]

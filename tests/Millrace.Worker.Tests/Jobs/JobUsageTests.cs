@@ -30,6 +30,16 @@ public sealed class JobUsageTests
     }
 
     [Fact]
+    public void CreateRecord_OfAPreparation_HasNoDeliveredBytes()
+    {
+        var job = Job(new(ImageFormat.Jpeg, 400, 300), "width=10&format=webp") with { IsPreparation = true };
+
+        var usage = JobUsage.CreateRecord(job, CreateOutcome(Succeeded("t0", ImageFormat.Webp, 100)));
+
+        Assert.Equal((true, 1, 0L), (usage.IsBillable, usage.Results, usage.BytesOut));
+    }
+
+    [Fact]
     public void CreateRecord_WithMixedFormats_CountsEachResultInItsClass()
     {
         var job = Job(

@@ -41,6 +41,9 @@ public sealed record JobRecord
     /// <summary>The client's <c>traceparent</c> header, or null if none was sent.</summary>
     public string? Trace { get; init; }
 
+    /// <summary>Whether the results are made for the image cache, and not delivered to a client.</summary>
+    public bool IsPreparation { get; init; }
+
     /// <summary>Returns whether the retention period of the source image and results has ended.</summary>
     public bool HasExpired(DateTimeOffset now) => now >= ExpiresAt;
 }

@@ -40,6 +40,8 @@ internal sealed class JobRecordDto : VersionedJobDto
 
     public string? Trace { get; set; }
 
+    public bool? IsPreparation { get; set; }
+
     public static JobRecordDto From(JobRecord record) => new()
     {
         V = JobSerializer.Version,
@@ -53,6 +55,7 @@ internal sealed class JobRecordDto : VersionedJobDto
         Transforms = [.. record.Transforms.Select(each => new JobTransformDto(each.Name, each.Transform))],
         Webhook = record.Webhook,
         Trace = record.Trace,
+        IsPreparation = record.IsPreparation ? true : null,
     };
 
     public Result<JobRecord, string> ToRecord()
@@ -73,6 +76,7 @@ internal sealed class JobRecordDto : VersionedJobDto
                 Transforms = transforms,
                 Webhook = Webhook,
                 Trace = Trace,
+                IsPreparation = IsPreparation == true,
             })
             : "The job record has missing or invalid transforms.";
     }

@@ -38,7 +38,7 @@ public sealed record UsageRecord
     /// <summary>Size of the source image and any watermark, in bytes.</summary>
     public required long BytesIn { get; init; }
 
-    /// <summary>Total size of the results, in bytes.</summary>
+    /// <summary>Total size of the results, in bytes. Zero for a job that only fills the image cache.</summary>
     public required long BytesOut { get; init; }
 
     /// <summary>Number of source image pixels in all frames used.</summary>

@@ -48,6 +48,9 @@ internal sealed record JobDraft
     /// <inheritdoc cref="JobRecord.SourceName"/>
     public string? SourceName { get; init; }
 
+    /// <inheritdoc cref="JobRecord.IsPreparation"/>
+    public bool IsPreparation { get; init; }
+
     /// <summary>
     /// The hash of the request's content. For a URL source, the URL is hashed instead of the image, because the image
     /// may have changed by the time the request is retried.
@@ -70,6 +73,7 @@ internal sealed record JobDraft
         Transforms = Transforms,
         Webhook = Webhook,
         Trace = Trace,
+        IsPreparation = IsPreparation,
     };
 }
 

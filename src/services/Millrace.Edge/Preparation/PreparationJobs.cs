@@ -122,6 +122,7 @@ internal sealed class PreparationJobs(
             WatermarkPaths = [.. first.Watermarks.Select(mark => mark.Path).OfType<string>()],
             Transforms = transforms,
             Keep = GetKeep(order.Caller),
+            IsPreparation = true,
         };
 
     private TimeSpan GetKeep(Caller caller)

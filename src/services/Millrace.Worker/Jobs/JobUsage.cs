@@ -31,7 +31,7 @@ internal static class JobUsage
             Source = job.Source.Header.Format,
             Result = results.Count > 0 ? results[0].Format : null,
             BytesIn = job.Source.Bytes + (job.Watermark?.Bytes ?? 0),
-            BytesOut = results.Sum(result => result.Bytes),
+            BytesOut = job.IsPreparation ? 0 : results.Sum(result => result.Bytes),
             Pixels = job.Source.Header.GetPixelCount(GetMaxFrames(job.Source.Header, worked)),
             Results = results.Count,
             Counts = results.Count > 0 ? CountByClass(classes, results.Count) : null,

@@ -60,14 +60,16 @@ internal sealed class ImageRequestParser(
         return parsed;
     }
 
-    /// <summary>Returns every <see cref="ImageRequest.Accept"/> that a request for a URL can have.</summary>
+    /// <summary>Returns every <see cref="ImageRequest.Accept"/> that a browser's request for a URL can have.</summary>
     public IEnumerable<string> ListAccepts(ImageUrl url)
     {
         if (url.Negotiable.Count == 0) return [""];
         List<ImageFormat[]> subsets = [[]];
         foreach (var format in GetRelevantFormats(url.Negotiable))
             subsets.AddRange(subsets.ConvertAll<ImageFormat[]>(subset => [.. subset, format]));
-        return subsets.Select(FormatAccept);
+
+        // Every browser that accepts AVIF or JPEG XL also accepts WebP.
+        return subsets.Where(subset => subset.Length == 0 || subset.Contains(ImageFormat.Webp)).Select(FormatAccept);
     }
 
     private Result<ImageRequest, Problem> Parse(HttpRequest http, string target, OwnerPolicy owner)
