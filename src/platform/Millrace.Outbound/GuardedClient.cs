@@ -98,18 +98,18 @@ public sealed partial class GuardedClient : IDisposable
     {
         var cookies = new RedirectCookies();
         var text = call.Url;
-        TimeSpan? lifetime = null;
-        for (var redirects = 0; redirects <= call.RedirectsMax; redirects++)
+        List<OutboundResponse> redirects = [];
+        while (redirects.Count <= call.RedirectsMax)
         {
-            var isRedirected = redirects > 0;
+            var isRedirected = redirects.Count > 0;
             var verdict = OutboundUrl.Check(text, GetRules(call, text));
             if (verdict.Value is not { } url) return OutboundResult.Failure(verdict.Error!.Kind, isRedirected);
             if (call.Allows?.Invoke(url) == false)
                 return OutboundResult.Failure(OutboundUrlError.HostNotListed, isRedirected);
             var response = await SendWithIssuersAsync(call, text, url, cookies, cancellationToken);
             if (call.RedirectsMax == 0 || RequestTargets.GetRedirect(response.Message, text, url) is not { } next)
-                return new(response, null) { IsRedirected = isRedirected, RedirectLifetime = lifetime };
-            lifetime = Enumerable.Min([lifetime, RequestTargets.GetLifetime(response.Message)]);
+                return new(response, null) { IsRedirected = isRedirected, Redirects = redirects };
+            redirects.Add(response);
             using (response) cookies.Store(response.Message, url);
             text = next;
         }

@@ -18,8 +18,8 @@ public sealed class OutboundResult(OutboundResponse? response, OutboundFault? fa
     /// <summary>Whether the response, or the refusal of a URL, concerns the target of a redirect.</summary>
     public bool IsRedirected { get; internal init; }
 
-    /// <summary>The shortest time for which a redirect said that it stays valid, or null if none said so.</summary>
-    public TimeSpan? RedirectLifetime { get; internal init; }
+    /// <summary>The redirects that led to the response. Only their status and headers can be read.</summary>
+    public IReadOnlyList<OutboundResponse> Redirects { get; internal init; } = [];
 
     internal static OutboundResult Failure(OutboundFaultKind kind, string reason) => new(null, new(kind, reason));
 

@@ -39,14 +39,6 @@ internal static partial class RequestTargets
             ? WebUrl.Escape(Resolve(location, Split(text).Path, url))
             : null;
 
-    /// <summary>Returns how long a redirect stays valid, or null if it does not say.</summary>
-    public static TimeSpan? GetLifetime(HttpResponseMessage redirect)
-    {
-        var directives = redirect.Headers.CacheControl;
-        if (directives is { NoCache: true } or { NoStore: true }) return TimeSpan.Zero;
-        return directives?.SharedMaxAge ?? directives?.MaxAge;
-    }
-
     // RFC 3986, section 5.2. Create removes the dot segments.
     private static string Resolve(string location, string path, Uri url)
     {

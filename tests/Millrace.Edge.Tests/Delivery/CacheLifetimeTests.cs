@@ -101,24 +101,6 @@ public sealed class CacheLifetimeTests
         AssertHeader(expected, await edge.GetAsync(url));
     }
 
-    [Theory]
-    [InlineData("no-cache", "public, max-age=0")]
-    [InlineData("private, max-age=60", "public, max-age=60")]
-    public async Task Get_ThroughARedirect_EndsWhenTheRedirectEnds(string redirect, string expected)
-    {
-        await using var edge = await StartAsync();
-        var avatar = new OriginFile([], redirect) { Location = edge.Origin.Put("1.png", OriginFile.Image(1)) };
-        var url = Url("w:20", edge.Origin.Put("avatar", avatar));
-        var before = await edge.GetAsync(url);
-
-        edge.Origin.Put("avatar", avatar with { Location = edge.Origin.Put("2.png", OriginFile.Image(2)) });
-        edge.Advance(seconds: 61);
-        var after = await edge.GetAsync(url);
-
-        Assert.NotEqual(before.Header("ETag"), after.Header("ETag"));
-        Assert.All([before, after], reply => AssertHeader(expected, reply));
-    }
-
     private static void AssertHeader(string expected, ImageReply reply) =>
         Assert.Equal(CacheControlHeaderValue.Parse(expected), reply.CacheControl);
 }

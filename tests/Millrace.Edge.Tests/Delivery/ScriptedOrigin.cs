@@ -52,6 +52,7 @@ internal sealed class ScriptedOrigin : StubServer
         await file.Hold.WaitAsync(context.RequestAborted);
         response.Headers.Date = _time.GetUtcNow().ToString("R");
         response.Headers.ETag = file.ETag;
+        response.Headers.LastModified = file.ModifiedAt?.ToString("R");
         response.Headers.CacheControl = file.CacheControl;
         response.Headers.Vary = file.Vary;
         response.Headers.Expires = file.Expires?.ToString("R");
@@ -65,8 +66,11 @@ internal sealed class ScriptedOrigin : StubServer
     {
         if (IsFailing) return StatusCodes.Status503ServiceUnavailable;
         if (file is null) return StatusCodes.Status404NotFound;
-        if (file.Location is not null) return StatusCodes.Status302Found;
-        return request.Headers.IfNoneMatch == file.ETag ? StatusCodes.Status304NotModified : StatusCodes.Status200OK;
+        if (file.Location is not null) return file.RedirectStatus;
+        var isUnchanged = file.ETag is null
+            ? request.GetTypedHeaders().IfModifiedSince >= file.ModifiedAt
+            : request.Headers.IfNoneMatch == file.ETag;
+        return isUnchanged ? StatusCodes.Status304NotModified : StatusCodes.Status200OK;
     }
 }
 
@@ -75,12 +79,16 @@ internal sealed record OriginFile(byte[] Bytes, string? CacheControl = null)
 {
     public const string OneHour = "max-age=3600";
 
-    public string ETag { get; init; } = $"\"{System.Convert.ToHexString(SHA256.HashData(Bytes))}\"";
+    public string? ETag { get; init; } = $"\"{System.Convert.ToHexString(SHA256.HashData(Bytes))}\"";
+
+    public DateTimeOffset? ModifiedAt { get; init; }
 
     public string? Vary { get; init; }
 
     /// <summary>The target to which the origin redirects, or null.</summary>
     public string? Location { get; init; }
+
+    public int RedirectStatus { get; init; } = StatusCodes.Status302Found;
 
     public DateTimeOffset? Expires { get; init; }
 

@@ -17,6 +17,8 @@ internal readonly record struct Freshness(bool IsFresh, bool AllowsStaleWhileRev
             return default;
         var lifetime = GetLifetime(directives, source) ?? defaults.SourceTtl;
         if (source.RedirectLifetime < lifetime) lifetime = source.RedirectLifetime.Value;
+        if (source.Redirects.HasFlag(RedirectTraits.WithoutLifetime) && defaults.SourceTtl < lifetime)
+            lifetime = defaults.SourceTtl;
         var staleness = age - lifetime;
         return new(
             staleness < TimeSpan.Zero,

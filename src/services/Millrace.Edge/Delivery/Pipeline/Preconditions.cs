@@ -61,7 +61,7 @@ internal readonly record struct Preconditions(
     }
 
     private static long? GetModifiedSeconds(Representation representation) =>
-        representation.Version.ModifiedAt?.ToUnixTimeSeconds();
+        representation.Version.LastModified?.ToUnixTimeSeconds();
 
     private static DateTimeOffset? ParseDate(StringValues header) =>
         header.Count == 1 && HeaderUtilities.TryParseDate(header[0], out var date) ? date : null;

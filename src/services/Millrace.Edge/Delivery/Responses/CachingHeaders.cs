@@ -32,7 +32,9 @@ internal static class CachingHeaders
         ImageServingOptions options, DateTimeOffset now)
     {
         SetLifetime(headers, request, source, status, options, now);
-        if (request.Url.IsPrivate) headers.CacheControl = MakePrivate(headers.CacheControl.ToString());
+        var isRedirectPrivate = source.Redirects.HasFlag(RedirectTraits.Private) && !IgnoresPrivate(request, options);
+        if (request.Url.IsPrivate || isRedirectPrivate)
+            headers.CacheControl = MakePrivate(headers.CacheControl.ToString());
     }
 
     private static void SetLifetime(
@@ -52,7 +54,8 @@ internal static class CachingHeaders
         {
             var age = ToSeconds(now - source.SaidAt ?? TimeSpan.Zero);
             if (age > 0) headers.Age = age.ToString(CultureInfo.InvariantCulture);
-            headers.CacheControl = remaining is { } left ? Cap(forwarded, age + ToSeconds(left)) : forwarded;
+            var limit = Enumerable.Min([remaining, ClientLifetime.GetRedirectMax(source, now)]);
+            headers.CacheControl = limit is { } left ? Cap(forwarded, age + ToSeconds(left)) : forwarded;
         }
         else
         {
@@ -76,10 +79,12 @@ internal static class CachingHeaders
         if (ttl > TimeSpan.Zero) headers["Fallback-Image"] = "1";
     }
 
-    // The operator's setting must not publish the images of tenants.
     private static bool IgnoresOrigin(ImageRequest request, SourceVersion source, ImageServingOptions options) =>
-        options.IgnorePrivate && request.Owner.Sources.IsServer
-        && !CacheDirectives.Parse(source.CacheControl).IsStorable;
+        IgnoresPrivate(request, options) && !CacheDirectives.Parse(source.CacheControl).IsStorable;
+
+    // The operator's setting must not publish the images of tenants.
+    private static bool IgnoresPrivate(ImageRequest request, ImageServingOptions options) =>
+        options.IgnorePrivate && request.Owner.Sources.IsServer;
 
     private static string GetOwnHeader(CacheDirectives origin, CacheStatus status, ClientLifetime lifetime)
     {
@@ -101,7 +106,7 @@ internal static class CachingHeaders
         return Format((source.CacheControl ?? "public") + ", max-age", ToSeconds(lifetime));
     }
 
-    // Rewrites the origin's header so that no cache uses the response after the URL expires.
+    // Rewrites the origin's header so that no cache uses the response after the URL or a redirect expires.
     private static string Cap(string header, long secondsMax)
     {
         var origin = CacheDirectives.Parse(header);

@@ -25,10 +25,20 @@ internal readonly record struct ClientLifetime(TimeSpan MaxAge, string Directive
     {
         var (mount, origin) = (request.Owner.Mount, CacheDirectives.Parse(source.CacheControl));
         var originMaxAge = origin.SharedMaxAge ?? origin.MaxAge;
+        var redirectMax = GetRedirectMax(source, now);
+        if (redirectMax < originMaxAge) originMaxAge = redirectMax;
         if (mount.Dialect.GetCachePolicy(request.Url, mount.Settings.Ttl, originMaxAge) is { } policy)
             return new(policy.MaxAge, policy.Directive);
         if ((mount.Settings.Ttl ?? options.Ttl) is { } configured) return new(configured);
-        return request.Url.HasVersion ? new(Versioned) : Follow(origin, source, now);
+        return request.Url.HasVersion ? new(Versioned) : Follow(origin, source, now).Cap(redirectMax);
+    }
+
+    /// <summary>Returns how much longer the redirects to a source may be used, or null if they set no limit.</summary>
+    public static TimeSpan? GetRedirectMax(SourceVersion source, DateTimeOffset now)
+    {
+        var stated = source.RedirectLifetime - GetAge(source, now);
+        if (!source.Redirects.HasFlag(RedirectTraits.WithoutLifetime)) return stated;
+        return stated < Unversioned ? stated : Unversioned;
     }
 
     /// <summary>Returns a lifetime that ends after <paramref name="max"/> at the latest, if that is not null.</summary>
@@ -41,15 +51,17 @@ internal readonly record struct ClientLifetime(TimeSpan MaxAge, string Directive
     // The time that the source has spent in caches is subtracted, because not every proxy honors an Age header.
     private static ClientLifetime Follow(CacheDirectives origin, SourceVersion source, DateTimeOffset now)
     {
-        var age = TimeSpan.FromSeconds(Math.Max(0, (long)(now - source.SaidAt).GetValueOrDefault().TotalSeconds));
+        var age = GetAge(source, now);
         var stated = (origin.MaxAge ?? source.Lifetime) - age;
         var shared = origin.SharedMaxAge - age;
         var unstated = shared < Unversioned ? shared.Value : Unversioned;
-        var lifetime = new ClientLifetime(stated ?? unstated, origin.MustRevalidate ? "must-revalidate" : "")
+        return new(stated ?? unstated, origin.MustRevalidate ? "must-revalidate" : "")
         {
             SharedMaxAge = shared,
             NoCache = origin.NoCache,
         };
-        return lifetime.Cap(source.RedirectLifetime - age);
     }
+
+    private static TimeSpan GetAge(SourceVersion source, DateTimeOffset now) =>
+        TimeSpan.FromSeconds(Math.Max(0, (long)(now - source.SaidAt).GetValueOrDefault().TotalSeconds));
 }

@@ -22,7 +22,7 @@ internal static class ImageResponseHeaders
         IHeaderDictionary headers, ImageRequest request, Representation representation, ImageServingOptions options)
     {
         headers.ETag = representation.ETag;
-        if (representation.Version.ModifiedAt is { } modified && Preconditions.HasModificationTime(request))
+        if (representation.Version.LastModified is { } modified && Preconditions.HasModificationTime(request))
             headers.LastModified = modified.ToString("R");
         if (request.Vary.Length > 0) headers.Vary = request.Vary;
         SetCorsHeaders(headers, options.AllowOrigins);

@@ -18,7 +18,7 @@ internal sealed partial class PrivateSourceWarning(
     public void Check(ImageRequest request, SourceVersion source)
     {
         if (_isSilent || !request.Owner.Sources.IsServer) return;
-        if (CacheDirectives.Parse(source.CacheControl).IsStorable) return;
+        if (!source.IsPrivate) return;
         if (!Interlocked.Exchange(ref _isSilent, true)) LogPrivate(log);
     }
 

@@ -29,10 +29,9 @@ internal sealed class HttpSourceFetcher(
     {
         using var sent = await client.SendAsync(CreateCall(fetch), cancellationToken);
         if (sent.Response is not { } response) return FromFault(AddRemedies(sent.Fault!), sent.IsRedirected);
-        var version = SourceVersionReader.Read(response, time.GetUtcNow()) with
-        {
-            RedirectLifetime = sent.RedirectLifetime,
-        };
+        var now = time.GetUtcNow();
+        var version = SourceVersionReader.Read(response, now);
+        foreach (var redirect in sent.Redirects) version = SourceVersionReader.AddRedirect(version, redirect, now);
         if (response.Status == HttpStatusCode.NotModified && fetch.Read.Known is { CanBeAskedFor: true } known)
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
         if (!IsWholeFile(response) && !IsRequestedRange(response, fetch.Read)) return FromStatus((int)response.Status);
@@ -83,7 +82,7 @@ internal sealed class HttpSourceFetcher(
         request.Headers.Accept.ParseAdd("image/*, */*;q=0.1");
         request.Headers.TryAddWithoutValidation("User-Agent", options.Value.UserAgent);
         if (read.Known.Tag is { } tag) request.Headers.TryAddWithoutValidation("If-None-Match", tag);
-        request.Headers.IfModifiedSince = read.Known.ModifiedAt;
+        request.Headers.IfModifiedSince = read.Known.LastModified;
         if (read.Range is var (offset, length)) request.Headers.Range = new(offset, offset + length - 1);
         if (origin?.Covers(url) == true) origin.AddTo(request.Headers);
         return request;

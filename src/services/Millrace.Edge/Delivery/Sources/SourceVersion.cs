@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Millrace.Edge.Delivery.Sources;
 
 /// <summary>The validators and caching metadata of a source. Property names are stored in cache entries.</summary>
@@ -20,8 +22,11 @@ internal sealed record SourceVersion
     /// </summary>
     public TimeSpan? Lifetime { get; init; }
 
-    /// <summary>How long the redirects to the source stay valid, or null if there were none that said so.</summary>
+    /// <summary>How long after <see cref="SaidAt"/> the redirects stay valid, or null if none has said so.</summary>
     public TimeSpan? RedirectLifetime { get; init; }
+
+    /// <summary>What applies to at least one of the redirects to the source.</summary>
+    public RedirectTraits Redirects { get; init; }
 
     /// <summary>The time of the response on this server's clock, minus its Age header. Null if never fetched.</summary>
     public DateTimeOffset? SaidAt { get; init; }
@@ -29,6 +34,31 @@ internal sealed record SourceVersion
     /// <summary>The media type that the source declares, or null if there is none.</summary>
     public string? MediaType { get; init; }
 
+    /// <summary>The time for conditional requests, or null. A redirect can change to an older file.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? LastModified => Redirects.HasFlag(RedirectTraits.Temporary) ? null : ModifiedAt;
+
     /// <summary>Whether the version has a validator for a conditional request.</summary>
-    public bool CanBeAskedFor => Tag is not null || ModifiedAt is not null;
+    public bool CanBeAskedFor => Tag is not null || LastModified is not null;
+
+    /// <summary>Whether the source or a redirect to it must stay out of the caches in front of the edge.</summary>
+    [JsonIgnore]
+    public bool IsPrivate =>
+        Redirects.HasFlag(RedirectTraits.Private) || !CacheDirectives.Parse(CacheControl).IsStorable;
+}
+
+/// <summary>The properties of a redirect that affect caching. The numeric values are stored.</summary>
+[Flags]
+internal enum RedirectTraits
+{
+    None = 0,
+
+    /// <summary>The status is 302, 303 or 307.</summary>
+    Temporary = 1,
+
+    /// <summary>The redirect is temporary, and does not say how long it stays valid.</summary>
+    WithoutLifetime = 2,
+
+    /// <summary>The redirect has <c>private</c> or <c>no-store</c>.</summary>
+    Private = 4,
 }

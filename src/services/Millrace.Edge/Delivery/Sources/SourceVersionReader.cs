@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Objects;
@@ -18,6 +19,29 @@ internal static class SourceVersionReader
         SaidAt = now - (response.Headers.Age ?? TimeSpan.Zero),
         MediaType = AsciiOrNull(response.ContentHeaders.ContentType?.MediaType),
     };
+
+    /// <summary>Restricts a version by a redirect that led to it.</summary>
+    public static SourceVersion AddRedirect(SourceVersion target, OutboundResponse redirect, DateTimeOffset now)
+    {
+        var stated = Read(redirect, now);
+        var directives = CacheDirectives.Parse(stated.CacheControl);
+        var lifetime = directives.NoCache || directives.NoStore
+            ? TimeSpan.Zero
+            : directives.SharedMaxAge ?? directives.MaxAge ?? stated.Lifetime;
+        var isTemporary = redirect.Status is not (HttpStatusCode.MovedPermanently or HttpStatusCode.PermanentRedirect);
+        var traits = target.Redirects;
+        if (isTemporary) traits |= RedirectTraits.Temporary;
+        if (isTemporary && lifetime is null) traits |= RedirectTraits.WithoutLifetime;
+        if (!directives.IsStorable) traits |= RedirectTraits.Private;
+
+        // The redirect and its target can have spent different times in caches.
+        var rebased = stated.SaidAt + lifetime - target.SaidAt;
+        return target with
+        {
+            Redirects = traits,
+            RedirectLifetime = Enumerable.Min([target.RedirectLifetime, rebased]),
+        };
+    }
 
     /// <summary>Reads the version of an object that was opened at <paramref name="now"/>.</summary>
     public static SourceVersion Read(SourceFile found, DateTimeOffset now) => new()
@@ -41,6 +65,7 @@ internal static class SourceVersionReader
         Lifetime = update.Lifetime
             ?? NotNegative(known.Lifetime - NotNegative(update.SaidAt - known.SaidAt).GetValueOrDefault()),
         RedirectLifetime = update.RedirectLifetime,
+        Redirects = update.Redirects,
         SaidAt = update.SaidAt,
     };
 
