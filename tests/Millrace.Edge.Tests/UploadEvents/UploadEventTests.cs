@@ -75,6 +75,23 @@ public sealed class UploadEventTests : IAsyncLifetime
         Assert.Equal("""{"n":1}""", _edge.GetEvent().GetProperty("context").GetRawText());
     }
 
+    [Fact]
+    public async Task SignedUpload_DaysAfterItsSigning_IsListedAtTheTimeOfTheUpload()
+    {
+        var request = new { path = "a.png", webhook = "here", expiresInSeconds = 604_800 };
+        var signed = await _edge.PostAsync("sign-upload", request);
+        var time = _edge.Server.Parts.Time;
+        time.Shift(TimeSpan.FromDays(6));
+        var before = $"{time.GetUtcNow().AddMinutes(-1).UtcDateTime:s}Z";
+
+        await _edge.PutAsync(new Uri(signed.Json().GetProperty("url").GetString()!).PathAndQuery);
+
+        Assert.Equal((1, 0), (await CountAsync("since"), await CountAsync("until")));
+
+        async Task<int> CountAsync(string bound) => (await _edge.GetAsync($"/v1/webhooks/deliveries?{bound}={before}"))
+            .Json().GetProperty("deliveries").GetArrayLength();
+    }
+
     // An older edge would store the file without an event. It accepts only tokens in Base64url.
     [Fact]
     public async Task SignedUpload_WithWebhook_HasATokenThatNeedsItsPrefix()

@@ -139,7 +139,4 @@ internal sealed record UploadOrder(
     public bool IsSigned { get; init; }
 
     public UploadFollowUp FollowUp { get; init; } = UploadFollowUp.None;
-
-    /// <summary>The ID of the event if the order allows only one upload, or null.</summary>
-    public Guid? EventId { get; init; }
 }

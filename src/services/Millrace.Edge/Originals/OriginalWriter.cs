@@ -18,7 +18,7 @@ namespace Millrace.Edge.Originals;
 /// </summary>
 internal sealed partial class OriginalWriter(
     OriginalLibraries libraries, OriginalPurger purger, IOptions<OriginalsOptions> options,
-    ILogger<OriginalWriter> log)
+    TimeProvider time, ILogger<OriginalWriter> log)
 {
     /// <summary>The maximum number of originals that one request deletes.</summary>
     public const int DeletionsMax = 1_000;
@@ -36,7 +36,7 @@ internal sealed partial class OriginalWriter(
         var caller = call.Caller;
         var result = await StoreAsync(caller, upload.Path, AddLimits(conditions, caller), target => claim is null
             ? target.Library.PutAsync(caller.Tenant, upload, target.Conditions, CancellationToken.None)
-            : claim.PutAsync(target.Library, caller.Tenant, upload, target.Conditions));
+            : claim.PutAsync(target.Library, caller.Tenant, upload, target.Conditions, time.GetUtcNow()));
         if (!result.IsSuccess) return await ExplainAsync(caller, result.Error);
         if (result.Value.Status == WriteStatus.Written && upload.MovedFrom is { } moved) Retire(caller, "moved", moved);
         return result;

@@ -6,7 +6,8 @@ namespace Millrace.Edge.Originals;
 
 /// <summary>
 /// The object that marks a single-use upload URL as used. It contains the file's hash until the file is stored, so that
-/// only this file can be sent again, and is empty afterward. Keys sort by the URL's expiration.
+/// only this file can be sent again, and is empty afterward. A second object has the ID of the upload's event. Keys sort
+/// by the URL's expiration.
 /// </summary>
 internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
 {
@@ -16,6 +17,7 @@ internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
     private static readonly TimeSpan Keep = TimeSpan.FromDays(1);
 
     private readonly ObjectKey _key = GetKey(id, expiresAt);
+    private readonly ObjectKey _eventKey = ObjectKey.Parse($"{GetKey(id, expiresAt)}.event");
 
     public static async Task DeleteExpiredAsync(
         IObjectStore store, TimeProvider time, CancellationToken cancellationToken)
@@ -27,7 +29,7 @@ internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
 
     /// <summary>Stores an upload, unless the URL has been used for another file.</summary>
     public async Task<WriteResult> PutAsync(
-        OriginalLibrary library, string tenant, OriginalUpload upload, WriteConditions conditions)
+        OriginalLibrary library, string tenant, OriginalUpload upload, WriteConditions conditions, DateTimeOffset now)
     {
         var (store, none) = (library.Store, CancellationToken.None);
 
@@ -36,8 +38,21 @@ internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
         if (!expected.IsAccepted && await store.HeadAsync(_key, none) is null) return expected;
         if (!await TryTakeAsync(store, upload.Hash!)) return await RepeatAsync(library, tenant, upload);
         var result = await library.PutAsync(tenant, upload, conditions, none);
-        if (result.IsAccepted) await store.PutAsync(_key, Stream.Null, 0, PutMode.Replace, none);
+        if (!result.IsAccepted) return result;
+        await store.PutAsync(_eventKey, Guid.CreateVersion7(now).ToByteArray(), PutMode.Create, none);
+        await store.PutAsync(_key, Stream.Null, 0, PutMode.Replace, none);
         return result;
+    }
+
+    /// <summary>Returns the ID of the event, which has the time of the upload and is the same for a retry.</summary>
+    public async Task<Guid> ReadEventIdAsync(IObjectStore store)
+    {
+        // Release 0.7 gave the event the URL's ID.
+        await using var stored = await store.GetAsync(_eventKey, null, CancellationToken.None);
+        if (stored is null) return id;
+        var bytes = new byte[stored.Head.Length];
+        await stored.Content.ReadExactlyAsync(bytes);
+        return new(bytes);
     }
 
     // Returns true for only one file, on any edge.

@@ -30,7 +30,6 @@ internal sealed record UploadGrant(
         return new(Path, conditions, Rules ?? new(), BytesMax, SingleUse is { } id ? new(id, ExpiresAt) : null)
         {
             FollowUp = FollowUp ?? UploadFollowUp.None,
-            EventId = SingleUse,
             IsSigned = true,
         };
     }

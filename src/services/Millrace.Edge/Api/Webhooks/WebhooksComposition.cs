@@ -46,7 +46,7 @@ public static class WebhooksComposition
         {
             Parameters =
             [
-                .. TimeRange.Describe("the job's submission, the upload or its signing"),
+                .. TimeRange.Describe("the job's submission or the upload"),
                 .. DeliveryEndpoint.Pages.Describe("deliveries"),
             ],
             Problems = ProblemKinds.WithStatus(400, 503),
