@@ -30,6 +30,22 @@ public sealed class FormUploadTests
     }
 
     [Theory]
+    [InlineData(5_000, 0)]
+    [InlineData(5, 20)]
+    public async Task Form_WithOversizedPartHeaders_NamesThem(int nameLength, int headers)
+    {
+        await using var server = await StartAsync();
+        var image = Image(7);
+        for (var number = 0; number < headers; number++) image.Headers.Add($"X-{number}", "a");
+        using var form = new MultipartFormDataContent { { image, "file", new string('a', nameLength) } };
+
+        var reply = await server.SendAnonymouslyAsync("POST", await server.SignAsync(new { path = "a" }), form);
+
+        Assert.Equal("400 bad-multipart", reply.Outcome);
+        Assert.Contains("file name", reply.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("https://img.example.com", "https://img.example.com/v1/signed-uploads")]
     [InlineData("http://example.com:81/images/", "http://example.com:81/images/v1/signed-uploads")]
     [InlineData("img.example.com", "400 bad-parameter")]

@@ -46,6 +46,12 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted, Medi
         {
             return await ReadPartsAsync(reader, request.ContentLength, cancellationToken);
         }
+        catch (InvalidDataException e) when (IsHeaderLimit(e))
+        {
+            return CreateProblem(
+                $"A form part has more than {PartHeadersMax} headers or {PartHeaderBytesMax} bytes of headers. "
+                + "Shorten its file name, or remove headers.");
+        }
         catch (Exception e) when (e is InvalidDataException || e.GetType() == typeof(IOException))
         {
             // MultipartReader throws exactly these two types for invalid framing. Subclasses of IOException indicate
@@ -125,6 +131,11 @@ internal sealed class UploadReader(long bytesMax, AdmissionPermit admitted, Medi
     private ValueTask<Problem?> FillAsync(
         HashedBuffer buffer, Stream body, HashedBuffer? other, CancellationToken cancellationToken) =>
         buffer.FillAsync(body, GetLength(other), admitted, cancellationToken);
+
+    // Only the message distinguishes these limits from invalid framing.
+    private static bool IsHeaderLimit(InvalidDataException exception) =>
+        exception.Message.StartsWith("Line length limit", StringComparison.Ordinal)
+        || exception.Message.StartsWith("Multipart headers", StringComparison.Ordinal);
 
     private static string GetName(MultipartSection section) => section.GetContentDispositionHeader() is { } header
         ? HeaderUtilities.RemoveQuotes(header.Name).ToString()
