@@ -31,6 +31,18 @@ internal sealed class RawClient : IDisposable
     /// <summary>Closes the connection with a TCP reset.</summary>
     public void Reset() => _tcp.Client.Close(timeout: 0);
 
+    /// <summary>Reads a response up to the end of its headers, and returns its status code.</summary>
+    public async Task<string> ReadStatusAsync()
+    {
+        var (head, letter) = ("", new byte[1]);
+        while (!head.EndsWith("\r\n\r\n", StringComparison.Ordinal))
+        {
+            await _stream.ReadExactlyAsync(letter, Cancel).AsTask().WaitAsync(EdgeServer.WaitTimeout, Cancel);
+            head += (char)letter[0];
+        }
+        return head.Split(' ')[1];
+    }
+
     /// <summary>Reads until the server closes or resets the connection.</summary>
     public async Task<string> ReadToEndAsync()
     {

@@ -14,12 +14,16 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private int _steps;
     private int _gets;
+    private int _listed;
 
     /// <summary>Number of puts and deletes so far.</summary>
     public int Steps => Volatile.Read(ref _steps);
 
     /// <summary>Number of gets so far.</summary>
     public int Gets => Volatile.Read(ref _gets);
+
+    /// <summary>Number of objects that listings have returned so far.</summary>
+    public int Listed => Volatile.Read(ref _listed);
 
     /// <summary>The content of the object that was opened last.</summary>
     public Stream? LastDownload { get; private set; }
@@ -29,6 +33,9 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
 
     /// <summary>If set, each put awaits this callback before it stores the object.</summary>
     public Func<ObjectKey, Task>? OnPut { get; set; }
+
+    /// <summary>If set, each get awaits this callback before it reads the object.</summary>
+    public Func<ObjectKey, Task>? OnGet { get; set; }
 
     /// <summary>Each head request waits for this task.</summary>
     public Task HeadGate { get; set; } = Task.CompletedTask;
@@ -75,18 +82,19 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
         return Step(() => Put(key, copy.ToArray(), mode));
     }
 
-    public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
+    public async Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken)
     {
+        if (OnGet is { } wait) await wait(key);
         cancellationToken.ThrowIfCancellationRequested();
         ThrowIfReadFails();
         Interlocked.Increment(ref _gets);
         lock (_lock)
         {
-            if (!_objects.TryGetValue(key.ToString(), out var found)) return Task.FromResult<StoredObject?>(null);
+            if (!_objects.TryGetValue(key.ToString(), out var found)) return null;
             var head = new ObjectHead(key, found.Bytes.Length, found.At);
             var (offset, length) = head.Clamp(range);
             LastDownload = new MemoryStream(found.Bytes, (int)offset, (int)length, writable: false);
-            return Task.FromResult<StoredObject?>(new(head, LastDownload));
+            return new(head, LastDownload);
         }
     }
 
@@ -121,6 +129,7 @@ internal sealed class MemoryObjectStore(TimeProvider? time = null) : IObjectStor
         foreach (var head in found)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            Interlocked.Increment(ref _listed);
             yield return head;
         }
     }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 
@@ -13,31 +14,32 @@ public sealed class UploadParts(IObjectStore store, string tenant, UploadId id)
     /// <summary>The prefix of <c>original-parts/{tenant}/{upload ID}/{offset}</c>.</summary>
     public const string Prefix = "original-parts/";
 
+    // Parts are small, so the round trips to a bucket take longer than the data.
+    private const int ConcurrentCallsMax = 32;
+
     private readonly string _prefix = $"{Prefix}{tenant}/{id}/";
 
     /// <summary>Returns the size of the sequence of parts that starts at offset 0.</summary>
-    public async Task<UploadProgress> MeasureAsync(CancellationToken cancellationToken)
+    /// <param name="known">An earlier result, whose parts are not listed again, or the default value.</param>
+    public async Task<UploadProgress> MeasureAsync(UploadProgress known, CancellationToken cancellationToken) =>
+        await ListAsync(known.Offset, cancellationToken)
+            .AggregateAsync(known, (progress, part) => progress.Add(part.Length), cancellationToken);
+
+    /// <summary>Fills a buffer with the start of the file. Returns false if a part is missing.</summary>
+    public async Task<bool> TryReadAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        var progress = new UploadProgress(0, 0);
-        await foreach (var head in store.ListAsync(_prefix, null, cancellationToken))
+        if (buffer.IsEmpty) return true;
+        var parts = ListAsync(0, cancellationToken).TakeWhile(part => part.Offset < buffer.Length);
+        var filled = 0L;
+        await Parallel.ForEachAsync(parts, CreateOptions(cancellationToken), async (part, canceled) =>
         {
-            if (head.Key == GetKey(progress.Offset)) progress = progress.Add(head.Length);
-        }
-
-        // A listing can lack recent objects.
-        while (await store.HeadAsync(GetKey(progress.Offset), cancellationToken) is { } head)
-            progress = progress.Add(head.Length);
-        return progress;
-    }
-
-    /// <summary>Returns the part that starts at an offset, or null if there is none.</summary>
-    public async Task<byte[]?> ReadAsync(long offset, CancellationToken cancellationToken)
-    {
-        await using var part = await store.GetAsync(GetKey(offset), null, cancellationToken);
-        if (part is null) return null;
-        var bytes = new byte[part.Head.Length];
-        await part.Content.ReadExactlyAsync(bytes, cancellationToken);
-        return bytes;
+            await using var stored = await store.GetAsync(GetKey(part.Offset), null, canceled);
+            if (stored is null) return;
+            var length = Math.Min(part.Length, buffer.Length - part.Offset);
+            await stored.Content.ReadExactlyAsync(buffer.Slice((int)part.Offset, (int)length), canceled);
+            Interlocked.Add(ref filled, length);
+        });
+        return filled == buffer.Length;
     }
 
     /// <summary>Stores bytes at the end of a part. Returns false if another request has stored other bytes.</summary>
@@ -49,7 +51,7 @@ public sealed class UploadParts(IObjectStore store, string tenant, UploadId id)
             if (outcome == PutOutcome.Stored) return true;
 
             // A broken request can store its last bytes after the client has resumed before them.
-            var stored = await ReadAsync(offset, CancellationToken.None);
+            var stored = await ReadAsync(offset);
             if (stored is null || !bytes.Span.StartsWith(stored)) return false;
             offset += stored.Length;
             bytes = bytes[stored.Length..];
@@ -60,8 +62,40 @@ public sealed class UploadParts(IObjectStore store, string tenant, UploadId id)
     internal async Task DeleteAsync(CancellationToken cancellationToken)
     {
         await Parallel.ForEachAsync(
-            store.ListAsync(_prefix, null, cancellationToken), cancellationToken,
+            store.ListAsync(_prefix, null, cancellationToken), CreateOptions(cancellationToken),
             async (head, canceled) => await store.DeleteAsync(head.Key, canceled));
+    }
+
+    private static ParallelOptions CreateOptions(CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = ConcurrentCallsMax, CancellationToken = cancellationToken };
+
+    // Lists the parts that follow each other from an offset on.
+    private async IAsyncEnumerable<(long Offset, long Length)> ListAsync(
+        long offset, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ObjectKey? after = offset > 0 ? GetKey(offset - 1) : null;
+        await foreach (var head in store.ListAsync(_prefix, after, cancellationToken))
+        {
+            if (head.Key != GetKey(offset)) continue;
+            yield return (offset, head.Length);
+            offset += head.Length;
+        }
+
+        // A listing can lack recent objects.
+        while (await store.HeadAsync(GetKey(offset), cancellationToken) is { } head)
+        {
+            yield return (offset, head.Length);
+            offset += head.Length;
+        }
+    }
+
+    private async Task<byte[]?> ReadAsync(long offset)
+    {
+        await using var part = await store.GetAsync(GetKey(offset), null, CancellationToken.None);
+        if (part is null) return null;
+        var bytes = new byte[part.Head.Length];
+        await part.Content.ReadExactlyAsync(bytes);
+        return bytes;
     }
 
     private ObjectKey GetKey(long offset) => ObjectKey.Parse(_prefix + OriginalKeys.FormatNumber(offset));

@@ -47,13 +47,12 @@ public sealed class ProblemWriter(Func<int, ProblemKind?> kindOf) : IProblemDeta
     {
         var formatter = context.Features.Get<IProblemFormatter>();
         var text = formatter?.Format(problem);
-        var body = text is null
-            ? ToJson(formatter?.Reword(problem) ?? problem, context.TraceIdentifier)
-            : Encoding.UTF8.GetBytes(text.Text);
+        var written = text is null ? formatter?.Reword(problem) ?? problem : problem;
+        var body = text is null ? ToJson(written, context.TraceIdentifier) : Encoding.UTF8.GetBytes(text.Text);
         // Store the error for the response classifier, because the status code alone does not distinguish overload from
         // failure.
         context.Features.Set(problem);
-        SetHeaders(context, problem, body.Length);
+        SetHeaders(context, written, body.Length);
         if (text is not null) SetHeaders(context.Response, text);
         if (problem.ClosesConnection) LimitDrain(context);
         // The write is not canceled when the client disconnects. It completes anyway, which ensures that the error is

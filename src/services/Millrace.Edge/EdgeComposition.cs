@@ -117,6 +117,7 @@ public static class EdgeComposition
         IdentityComposition.Use(app);
         var rates = app.Services.GetRequiredService<RateGate>();
         app.Use(next => context => rates.HandleAsync(context, next));
+        app.Use(CancelableBody.HandleAsync);
         Map(app.MapStrictGroup(ProblemKinds.BadParameter), app.Services);
         return app;
     }
@@ -128,7 +129,7 @@ public static class EdgeComposition
         RegionHeader.Use(app);
         StatusComposition.Use(app);
         app.UseWebDefaults(new EdgeResponseClassifier(), ApiReferencePage.Path);
-        SignedUploadEndpoint.UseCors(app);
+        SignedUploadEndpoint.Use(app);
         ImageUrlComposition.Use(app);
     }
 

@@ -43,7 +43,7 @@ public sealed class TusCleanupTests
         var other = await BeginAsync(server, await server.SignAsync(new { path = "b" }));
         var url = await server.SignAsync(new { path = "c", expiresInSeconds = 9000 });
 
-        Assert.Equal("429 too-many-unfinished-uploads", (await PostAsync(server, url, 200)).Outcome);
+        Assert.Equal("423 too-many-unfinished-uploads", (await PostAsync(server, url, 200)).Outcome);
         Assert.Equal(4, ListKeys(server.Store).Count);
         server.Keys.Server.Parts.Time.Shift(TimeSpan.FromHours(1));
 

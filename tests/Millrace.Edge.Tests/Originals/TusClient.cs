@@ -40,6 +40,16 @@ internal sealed record TusClient(OriginalsServer Server, string Target)
     public Task<ImageReply> PatchAsync(int offset, HttpContent body) =>
         Server.SendAnonymouslyAsync("PATCH", Target, body, Version, ("Upload-Offset", $"{offset}"));
 
+    /// <summary>Opens a connection, and sends the headers of a PATCH request without its body.</summary>
+    public async Task<RawClient> BeginPatchAsync(int offset, params string[] headers)
+    {
+        var client = await RawClient.ConnectAsync(new Uri(Server.Keys.Server.App.Urls.First()));
+        await client.SendAsync(
+            $"PATCH {Target} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nTus-Resumable: 1.0.0\r\n"
+            + $"Upload-Offset: {offset}\r\nContent-Type: {PatchType}\r\n{string.Join("\r\n", headers)}\r\n\r\n");
+        return client;
+    }
+
     public async Task<int> ReadOffsetAsync() =>
         int.Parse((await SendAsync("HEAD")).Header("Upload-Offset"), CultureInfo.InvariantCulture);
 }

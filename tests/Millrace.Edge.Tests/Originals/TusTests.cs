@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Millrace.Core.Objects;
 using Millrace.Imaging.Conversions;
@@ -37,24 +35,6 @@ public sealed class TusTests
         Assert.Equal(bytes, await upload.ReadOffsetAsync());
         Assert.DoesNotContain(first.Store.Keys, key => key.Split('/')[0] is "original-parts" or "original-uploads");
         Assert.Equal("403 upload-url-expired", (await PostAsync(second, url, bytes)).Outcome);
-    }
-
-    [Fact]
-    public async Task Patch_ThatStalls_KeepsEveryByte()
-    {
-        await using var server = await StartAsync(null, null, ("Edge:Convert:BodyTimeout", "00:00:01"));
-        var image = CreateImage(3 * Part);
-        var upload = await CreateAsync(server, await server.SignAsync(new { path = "a" }), image.Length);
-        var address = new Uri(server.Keys.Server.App.Urls.First());
-        using var connection = new TcpClient(address.Host, address.Port);
-        var head = $"PATCH {upload.Target} HTTP/1.1\r\nHost: localhost\r\nTus-Resumable: 1.0.0\r\nUpload-Offset: 0\r\n"
-            + $"Content-Type: {PatchType}\r\nContent-Length: {image.Length}\r\n\r\n";
-
-        await connection.Client.SendAsync((byte[])[.. Encoding.ASCII.GetBytes(head), .. image[..777]]);
-
-        using var response = new StreamReader(connection.GetStream());
-        Assert.StartsWith("HTTP/1.1 408", await response.ReadLineAsync(TestContext.Current.CancellationToken));
-        Assert.Equal(777, await upload.ReadOffsetAsync());
     }
 
     [Theory]
@@ -154,6 +134,30 @@ public sealed class TusTests
         Assert.Equal("400 bad-parameter", (await upload.SendAsync("POST", ("Upload-Defer-Length", "1"))).Outcome);
         Assert.Equal(400, (await PostAsync(server, url, 200, ("Upload-Metadata", new('a', 5000)))).Status);
         Assert.Equal(10, await upload.ReadOffsetAsync());
+    }
+
+    [Theory]
+    [InlineData("partial")]
+    [InlineData("final;a b")]
+    public async Task Creation_OfAParallelUpload_NamesTheHeader(string concat)
+    {
+        await using var server = await StartAsync();
+
+        var reply = await PostAsync(server, await server.SignAsync(new { path = "a" }), 200, ("Upload-Concat", concat));
+
+        Assert.Equal("400 bad-parameter", reply.Outcome);
+        Assert.Contains("parallelUploads", reply.Text, StringComparison.Ordinal);
+    }
+
+    // FilePond sends this request to undo an upload.
+    [Fact]
+    public async Task Delete_OfTheSignedUrl_IsNotMistakenForTus()
+    {
+        await using var server = await StartAsync();
+
+        var reply = await server.SendAnonymouslyAsync("DELETE", await server.SignAsync(new { path = "a" }));
+
+        Assert.Equal("405 method-not-allowed", reply.Outcome);
     }
 
     [Fact]

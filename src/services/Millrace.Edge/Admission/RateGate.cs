@@ -17,6 +17,7 @@ internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
 {
     // These routes have their own limit, so that an import cannot make the images of a tenant's website fail.
     private const string OriginalsPath = "/v1/originals";
+    private const string SignedUploadsPath = "/v1/signed-uploads";
 
     // All tenants on a plan share one limits object, so the header value is formatted once per plan.
     private readonly ConditionalWeakTable<TenantLimits, string> _policies = [];
@@ -36,7 +37,9 @@ internal sealed class RateGate(AdmissionGate gate, AdmissionMetrics metrics)
     public Problem? Check(HttpContext context, in Caller caller)
     {
         if (caller.Limits is not { } limits) return null;
-        var isForOriginals = context.Request.Path.Value!.StartsWith(OriginalsPath, StringComparison.OrdinalIgnoreCase);
+        var path = context.Request.Path.Value!;
+        var isForOriginals = path.StartsWith(OriginalsPath, StringComparison.OrdinalIgnoreCase)
+            || path.StartsWith(SignedUploadsPath, StringComparison.OrdinalIgnoreCase);
         var step = gate.TakeToken(caller, isForOriginals ? OriginalsPath : "");
         SetHeaders(context.Response.Headers, limits, step);
         if (step.IsTaken) return null;

@@ -25,7 +25,7 @@ public static class OriginalsComposition
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
         services.AddSingleton<UploadAuthorizer>().AddSingleton<TusEndpoint>().AddSingleton<TusReceiver>();
-        services.AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>();
+        services.AddSingleton<OriginalActionsEndpoint>().AddSingleton<UploadCheck>().AddSingleton<TusAssembler>();
         services.AddSingleton<TrashEndpoint>().AddSingleton<RestoreEndpoint>().AddSingleton<PreviewEndpoint>();
         services.AddUploadEvents().AddSingleton<UploadReporter>().AddSingleton<PrepareEndpoint>();
         services.AddSingleton<OriginalPurger>().AddSingleton<OriginalSweepService>().AddSingleton<OriginalHistory>();

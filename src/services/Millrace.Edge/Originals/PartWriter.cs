@@ -21,6 +21,9 @@ internal sealed class PartWriter(
     private UploadProgress _stored = start;
     private int _buffered;
 
+    /// <summary>The end of the file, after its last byte has arrived. Valid until this instance is disposed.</summary>
+    public ReadOnlyMemory<byte> LastPart => _buffer.AsMemory(0, _buffered);
+
     private long Received => _stored.Offset + _buffered;
 
     public static Problem TooLong(UploadId id) => new(
@@ -40,30 +43,6 @@ internal sealed class PartWriter(
         }
         while (!hasEnded);
         return Received;
-    }
-
-    /// <summary>Returns the whole file after its last byte has arrived. The caller must dispose the result.</summary>
-    public async Task<Result<Upload, Problem>> AssembleAsync(CancellationToken cancellationToken)
-    {
-        if (memory.Reserve(id.Length + PartBytes) is { } full) return full;
-        var file = new HashedBuffer(id.Length, id.Length, isReserved: true);
-        var isTaken = false;
-        try
-        {
-            while (file.Bytes.Length < _stored.Offset)
-            {
-                var part = await uploads.GetParts(tenant, id).ReadAsync(file.Bytes.Length, cancellationToken);
-                if (part is null) return Problem.Create(TusProblems.OffsetMismatch);
-                file.Append(part);
-            }
-            file.Append(_buffer.AsSpan(0, _buffered));
-            isTaken = true;
-            return new Upload(file, null);
-        }
-        finally
-        {
-            if (!isTaken) file.Dispose();
-        }
     }
 
     public void Dispose() => ImageBuffers.Return(_buffer);

@@ -60,6 +60,7 @@ internal sealed class TusEndpoint(
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, UploadGrant grant)
     {
+        if (TusHeaders.CheckWholeFile(call.Http) is { } unsupported) return Reject(unsupported);
         var length = TusHeaders.ReadBytes(call.Http, TusHeaders.Length);
         if (!length.IsSuccess) return Reject(length.Error);
         if (length.Value == 0) return Reject(new(ProblemKinds.EmptyBody, "The file is empty. Choose an image."));
@@ -102,11 +103,11 @@ internal sealed class TusEndpoint(
         if (TusHeaders.CheckPatchType(call.Http) is { } unsupported) return Reject(unsupported);
         var offset = TusHeaders.ReadBytes(call.Http, TusHeaders.Offset);
         if (!offset.IsSuccess) return Reject(offset.Error);
-        if (offset.Value != upload.Progress.Offset) return Reject(Problem.Create(TusProblems.OffsetMismatch));
-        var remaining = upload.Id.Length - offset.Value;
-        if (call.Http.ContentLength > remaining) return Reject(PartWriter.TooLong(upload.Id));
+        if (!upload.AcceptsOffset(offset.Value)) return Reject(Problem.Create(TusProblems.OffsetMismatch));
+        if (call.Http.ContentLength > upload.Id.Length - offset.Value) return Reject(PartWriter.TooLong(upload.Id));
 
-        if (remaining > 0) offset = await receiver.ReceiveAsync(call, grant, upload.Id, upload.Progress);
+        var start = upload.Progress with { Offset = offset.Value };
+        offset = await receiver.ReceiveAsync(call, grant, upload with { Progress = start });
         if (!offset.IsSuccess) return Reject(offset.Error);
         TusHeaders.SetProgress(call.Context.Response, upload.Id, offset.Value);
         return ApiResponse.NoContent;
@@ -119,8 +120,9 @@ internal sealed class TusEndpoint(
         if (HttpMethods.IsHead(method)) await receiver.WaitForRunningAsync(id, call.RequestAborted);
         var uploads = GetUploads(call);
         if (await uploads.FindAsync(call.Tenant, id, call.RequestAborted) is { } record)
-            return new(id, await uploads.GetParts(call.Tenant, id).MeasureAsync(call.RequestAborted), record.Metadata);
-        return await uploads.IsCompleteAsync(id, call.RequestAborted) ? new(id, new(id.Length, 0), "") : null;
+            return new(id, await receiver.MeasureAsync(call, id), record.Metadata, IsComplete: false);
+        if (!await uploads.IsCompleteAsync(id, call.RequestAborted)) return null;
+        return new(id, new(id.Length, 0), "", IsComplete: true);
     }
 
     private UnfinishedUploads GetUploads(ApiRequest call) => libraries.Select(call.Caller).Unfinished;
@@ -128,6 +130,4 @@ internal sealed class TusEndpoint(
     private static string HashUrl(ApiRequest call) => OriginalRequest.Hash(UploadAuthorizer.GetToken(call));
 
     private static Problem Reject(Problem problem) => problem with { ClosesConnection = true };
-
-    private sealed record TusUpload(UploadId Id, UploadProgress Progress, string Metadata);
 }

@@ -17,6 +17,7 @@ internal static class TusHeaders
     public const string Length = "Upload-Length";
     public const string Metadata = "Upload-Metadata";
     public const string Expires = "Upload-Expires";
+    public const string Concat = "Upload-Concat";
     public const string MethodOverride = "X-HTTP-Method-Override";
 
     public const string Version = "1.0.0";
@@ -41,6 +42,14 @@ internal static class TusHeaders
         var text = request.Headers[Metadata].ToString();
         if (text.Length <= MetadataLengthMax && !text.AsSpan().ContainsAnyExceptInRange(' ', '~')) return text;
         return OriginalRequest.BadParameter(Metadata, $"at most {MetadataLengthMax} printable ASCII characters");
+    }
+
+    /// <summary>Returns an error if the request would create only a piece of a file.</summary>
+    public static Problem? CheckWholeFile(HttpRequest request)
+    {
+        if (!request.Headers.ContainsKey(Concat)) return null;
+        const string detail = "Uploads cannot be concatenated. Turn off the client's parallelUploads option.";
+        return new(ProblemKinds.BadParameter, detail) { Parameter = Concat };
     }
 
     /// <summary>Returns an error unless the body consists of the file's bytes.</summary>

@@ -59,7 +59,11 @@ internal static class TusOperations
             DescribeToken(), Query(TusEndpoint.UploadName, "The ID in the upload's URL.", isRequired: true),
             Header(TusHeaders.Resumable, TusHeaders.Version, isRequired: true),
         ],
-        Problems = [OriginalProblems.UploadUrlInvalid, TusProblems.NotFound, TusProblems.VersionUnsupported],
+        Problems =
+        [
+            OriginalProblems.UploadUrlInvalid, TusProblems.NotFound, TusProblems.VersionUnsupported,
+            TusProblems.ResumeLater,
+        ],
     };
 
     private static OpenApiParameter DescribeToken() =>

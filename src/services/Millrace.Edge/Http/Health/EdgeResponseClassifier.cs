@@ -26,7 +26,11 @@ internal sealed class EdgeResponseClassifier : IResponseClassifier
         if (context.RequestAborted.IsCancellationRequested || problem is { IsClientDisconnected: true })
             return ResponseKind.Unheard;
         if (problem is not null && ProblemKinds.Overload.Contains(problem.Kind)) return ResponseKind.Shed;
-        var isWell = context.Response.StatusCode < StatusCodes.Status500InternalServerError || IsSourceFailure(problem);
+
+        // A tus client gets this status in place of others.
+        var status = context.Response.StatusCode;
+        if (status == TusProblems.ResumeLater.Status) status = problem?.Kind.Status ?? status;
+        var isWell = status < StatusCodes.Status500InternalServerError || IsSourceFailure(problem);
         return hasEnded && isWell
             ? ResponseKind.Good
             : ResponseKind.Bad;

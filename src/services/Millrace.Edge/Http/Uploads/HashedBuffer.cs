@@ -44,6 +44,9 @@ internal sealed class HashedBuffer : IDisposable
     /// <summary>The data read so far. Valid until the buffer is disposed.</summary>
     public ReadOnlyMemory<byte> Bytes => _array.AsMemory(0, _length);
 
+    /// <summary>The space after <see cref="Bytes"/>.</summary>
+    public Memory<byte> Free => _array.AsMemory(_length);
+
     /// <summary>
     /// Returns the SHA-256 hash of the data and resets the hash. Call once, after reading is complete.
     /// </summary>
@@ -52,9 +55,15 @@ internal sealed class HashedBuffer : IDisposable
     /// <summary>Adds bytes within the expected length, which must have been reserved.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        bytes.CopyTo(_array.AsSpan(_length));
-        _hash.AppendData(bytes);
-        _length += bytes.Length;
+        bytes.CopyTo(Free.Span);
+        Advance(bytes.Length);
+    }
+
+    /// <summary>Adds bytes that have been written to the start of <see cref="Free"/>.</summary>
+    public void Advance(int count)
+    {
+        _hash.AppendData(_array, _length, count);
+        _length += count;
     }
 
     /// <summary>Reads a stream to its end. Can be called again after a reservation was denied.</summary>
@@ -69,10 +78,9 @@ internal sealed class HashedBuffer : IDisposable
         {
             if (_length > _bytesMax) return TooManyBytes(_bytesMax);
             if (_length == _array.Length && Grow(heldBefore, grant) is { } full) return full;
-            var read = await body.ReadAsync(_array.AsMemory(_length), cancellationToken);
+            var read = await body.ReadAsync(Free, cancellationToken);
             if (read == 0) break;
-            _hash.AppendData(_array, _length, read);
-            _length += read;
+            Advance(read);
         }
         Trim();
         return null;
