@@ -47,6 +47,21 @@ public sealed class ProxyUploadTests(ImageService images) : IClassFixture<ImageS
         Assert.DoesNotContain("forged", proxy.Upstream.Requests.First().Headers, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(ProxySample.PackagedNginx)]
+    [InlineData(ProxySample.PackagedHaProxy)]
+    [InlineData(ProxySample.PackagedCaddy)]
+    [InlineData(ProxySample.CachingNginx)]
+    [InlineData(ProxySample.CachingVarnish)]
+    public async Task SignedUpload_DuringAnOutage_Gets423OnlyWithTus(ProxySample sample)
+    {
+        await using var proxy = await Proxy.StartAsync(sample, images);
+        proxy.Upstream.Override = context => context.Abort();
+
+        Assert.InRange((await proxy.SendAsync(HttpMethod.Put, Upload)).Status, 502, 503);
+        Assert.Equal(423, (await proxy.SendAsync(HttpMethod.Head, Upload, ("Tus-Resumable", "1.0.0"))).Status);
+    }
+
     // A proxy that waits for the whole body would lose the bytes of a broken request.
     [Theory]
     [InlineData(ProxySample.CachingNginx)]
