@@ -65,6 +65,7 @@ want_encoders() {
 want_imagemagick() { want /usr/bin/convert imagemagick; }
 # The conformance tests compare SVG with Chromium and PDF with poppler.
 want_renderers() { want chromium chromium; want pdftoppm poppler-utils; want_fonts; }
+want_tus() { want /usr/lib/python3/dist-packages/tusclient/client.py python3-tuspy; }
 want_thumbor() { want /usr/lib/python3/dist-packages/libthumbor/crypto.py python3-libthumbor; }
 want_monitoring() { want prometheus prometheus; want chromium chromium; }
 want_browser() {
@@ -140,7 +141,7 @@ engines() {
   want_python; want_sandbox; want_native; want_valgrind; want_encoders; want_engines; want_postgres; want_swift; want_browser
   want_proxies; want_thumbor; want_clock; want_renderers; want_imagemagick; want curl curl; want openssl openssl; want pgrep procps
   want exiftool libimage-exiftool-perl; want exiv2 exiv2; want ffmpeg ffmpeg; want jq jq; want_linters
-  want_backup_tools; want_fat; want ip iproute2; want strace strace
+  want_backup_tools; want_fat; want ip iproute2; want strace strace; want_tus
   install_missing; install_hevc; fetch_swift; install_minio
 }
 

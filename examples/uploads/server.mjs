@@ -9,6 +9,9 @@ import { setTimeout } from "node:timers/promises";
 import { URL } from "node:url";
 import { Webhook } from "standardwebhooks";
 
+/** @import { IncomingMessage, ServerResponse } from "node:http" */
+
+const { fetch } = globalThis;
 const { MILLRACE_URL = "http://127.0.0.1:8080", PUBLIC_URL, API_KEY, WEBHOOK_SECRET, PORT = "3000" } = env;
 if (!API_KEY || !WEBHOOK_SECRET?.startsWith("whsec_")) {
   throw new Error("Set API_KEY and WEBHOOK_SECRET, as docs/guides/uploads.md shows.");
@@ -25,7 +28,7 @@ const photos = new Map();
 async function callMillrace(path, body) {
   const headers = { Authorization: `Bearer ${API_KEY}`, "Content-Type": "application/json" };
   const request = { method: "POST", headers, body: JSON.stringify(body) };
-  const response = await globalThis.fetch(`${MILLRACE_URL}/v1/${path}`, request);
+  const response = await fetch(`${MILLRACE_URL}/v1/${path}`, request);
   if (!response.ok) throw new Error(`Millrace rejected ${path}: ${await response.text()}`);
   return response.json();
 }
@@ -45,7 +48,21 @@ async function createUploadUrl() {
   return url;
 }
 
-/** @param {import("node:http").IncomingMessage} request */
+/**
+ * Creates a resumable upload at a new URL. The browser then sends the file straight to Millrace.
+ * @type {(request: IncomingMessage, response: ServerResponse) => Promise<void>}
+ */
+async function createTusUpload(request, response) {
+  const url = new URL(await createUploadUrl());
+  const tusHeaders = Object.entries(request.headers).filter(([name]) => /^(tus|upload)-/.test(name));
+  const headers = tusHeaders.map(([name, value]) => [name, String(value)]);
+  const created = await fetch(`${MILLRACE_URL}/v1/signed-uploads${url.search}`, { method: "POST", headers });
+  const location = created.headers.get("Location");
+  response.writeHead(created.status, location ? { Location: new URL(location, url).href } : {});
+  response.end(await created.text());
+}
+
+/** @param {IncomingMessage} request */
 async function receiveEvent(request) {
   const headers = /** @type {Record<string, string>} */ (request.headers);
   const { type, data } = /** @type {any} */ (webhook.verify(await text(request), headers));
@@ -68,7 +85,7 @@ async function eraseSeller() {
 /** @type {(path: string) => () => Promise<Buffer>} */
 const file = (path) => () => readFile(new URL(path, import.meta.url));
 
-/** @type {Record<string, [type: string, handle: (request: import("node:http").IncomingMessage) => unknown]>} */
+/** @type {Record<string, [type: string, handle: (request: IncomingMessage, response: ServerResponse) => unknown]>} */
 const routes = {
   "GET /": ["text/html", file("index.html")],
   "GET /uppy.js": ["text/javascript", file("node_modules/uppy/dist/uppy.min.mjs")],
@@ -78,6 +95,7 @@ const routes = {
   "GET /photos": ["application/json", () => JSON.stringify([...photos.values()])],
   "DELETE /photos": ["text/plain", eraseSeller],
   "POST /upload-url": ["text/plain", createUploadUrl],
+  [`POST /sellers/${seller}/uploads`]: ["text/plain", createTusUpload],
   "POST /webhook": ["text/plain", receiveEvent],
 };
 
@@ -86,10 +104,11 @@ createServer(async (request, response) => {
   if (!route) return response.writeHead(404).end();
   const [type, handle] = route;
   try {
-    const body = await handle(request);
-    response.writeHead(200, { "Content-Type": `${type}; charset=utf-8` }).end(body);
+    const body = await handle(request, response);
+    if (!response.writableEnded) response.writeHead(200, { "Content-Type": `${type}; charset=utf-8` }).end(body);
   } catch (error) {
     console.error(error);
-    response.writeHead(500).end();
+    if (!response.headersSent) response.writeHead(500);
+    response.end();
   }
 }).listen(Number(PORT), "127.0.0.1", () => console.log(`Open http://127.0.0.1:${PORT}`));

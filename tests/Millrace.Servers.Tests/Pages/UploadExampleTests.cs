@@ -12,6 +12,7 @@ namespace Millrace.Servers.Tests.Pages;
 public sealed class UploadExampleTests : IDisposable
 {
     private const string Settings = """{ "Outbound": { "AllowHttp": true, "AllowedNetworks": ["127.0.0.1/32"] } }""";
+    private const string Large = "width=4000&height=3000&enlarge=true&sharpen=2&quality=100";
 
     private static readonly string Example = Path.Combine(TestFiles.Root, "examples", "uploads");
 
@@ -26,17 +27,15 @@ public sealed class UploadExampleTests : IDisposable
     public async Task Example_WhenTheConnectionBreaksThreeTimes_StoresShowsAndErasesEachUploadersPhoto()
     {
         await using var service = await Service.StartWithKeysAsync(Settings);
-        await RunAsync(service, "signing-pairs create first", "key");
-        var secret = await RunAsync(service, $"endpoints put first uploads {Url}/webhook", "secret");
-        var key = await RunAsync(service, "keys create first --name web --scopes convert,jobs,account", "key");
-        service.Client.DefaultRequestHeaders.Authorization = new("Bearer", key);
-        var large = await CreatePhotoAsync(service, "width=4000&height=3000&enlarge=true&sharpen=2&quality=100");
+        var (key, secret) = await ConfigureAsync(service);
+        var large = await CreatePhotoAsync(service, Large);
         var small = await CreatePhotoAsync(service, "width=400&height=200");
         var bytes = new FileInfo(large).Length;
         using var relay = new CuttingRelay(service.Address, bytes / 4, bytes / 2, bytes * 3 / 4);
         await using var application = await StartExampleAsync(service, key, secret, relay);
 
-        var page = await UsePageAsync(new { url = Url, tus = large, xhr = small, filepond = small });
+        var page = await UsePageAsync<PageOutcome>(
+            "upload.mjs", new { url = Url, tus = large, xhr = small, filepond = small });
 
         TestFiles.Report("upload-example", $"{relay.SentBytes} bytes were sent for a photo of {bytes} bytes.");
         Assert.Equal(["Complete", "Complete", "Upload complete"], page.Statuses);
@@ -49,6 +48,52 @@ public sealed class UploadExampleTests : IDisposable
         Assert.InRange(relay.SentBytes, bytes, bytes * 1.3);
         var listing = await service.Client.GetFromJsonAsync<JsonNode>("/v1/originals", Cancel);
         Assert.Empty(listing!["originals"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task Example_WithACarelessUser_ResumesExplainsAndRetriesWithANewUrl()
+    {
+        await using var service = await Service.StartWithKeysAsync(Settings);
+        var (key, secret) = await ConfigureAsync(service);
+        var large = await CreatePhotoAsync(service, Large);
+        string[] small =
+        [
+            await CreatePhotoAsync(service, "width=400&height=200"),
+            await CreatePhotoAsync(service, "width=300&height=200"),
+        ];
+        var damaged = _folder.Write("damaged.jpg", File.ReadAllBytes(small[0])[..5_000]);
+        using var relay = new CuttingRelay(service.Address, new FileInfo(large).Length / 2);
+        await using var application = await StartExampleAsync(service, key, secret, relay);
+
+        var page = await UsePageAsync<CarelessOutcome>("careless.mjs", new { url = Url, large, small, damaged });
+
+        Assert.True(page.OffsetAfterReload > 0, "The upload started from zero.");
+        Assert.All(page.Errors, error => Assert.StartsWith("The image is damaged", error));
+        Assert.Equal([2, 2, 2], page.UrlsOfRejectedFile);
+        Assert.Equal(0, page.UndoButtons);
+        var listing = await service.Client.GetFromJsonAsync<JsonNode>("/v1/originals", Cancel);
+        Assert.Equal(1 + (3 * small.Length), listing!["originals"]!.AsArray().Count);
+    }
+
+    [Fact]
+    public void Guide_ShowsTheRecipesOfTheExample()
+    {
+        var files = ((string[])["index.html", "server.mjs"]).Select(name => Path.Combine(Example, name));
+        var lines = files.SelectMany(File.ReadLines).Select(line => line.Trim()).ToHashSet();
+
+        var recipes = Documents.Blocks("guides/uploads.md", "javascript").ToList();
+
+        Assert.NotEmpty(recipes);
+        Assert.All(recipes.SelectMany(recipe => recipe.Split('\n')), line => Assert.Contains(line.Trim(), lines));
+    }
+
+    private async Task<(string Key, string Secret)> ConfigureAsync(Service service)
+    {
+        await RunAsync(service, "signing-pairs create first", "key");
+        var secret = await RunAsync(service, $"endpoints put first uploads {Url}/webhook", "secret");
+        var key = await RunAsync(service, "keys create first --name web --scopes convert,jobs,account", "key");
+        service.Client.DefaultRequestHeaders.Authorization = new("Bearer", key);
+        return (key, secret);
     }
 
     // Runs a command, and returns a field of its output.
@@ -88,17 +133,20 @@ public sealed class UploadExampleTests : IDisposable
         return application;
     }
 
-    private async Task<PageOutcome> UsePageAsync(object input)
+    private async Task<T> UsePageAsync<T>(string name, object input)
     {
-        var script = Path.Combine(TestFiles.Root, "tests/Millrace.Servers.Tests/Pages/browser/upload.mjs");
+        var script = Path.Combine(TestFiles.Root, "tests/Millrace.Servers.Tests/Pages/browser", name);
         var screenshot = Path.Combine(TestFiles.Root, "artifacts", "upload-example.png");
         await using var node = new ChildProcess("node", script, JsonSerializer.Serialize(input), screenshot);
         var line = await node.ReadLineAsync(TimeSpan.FromMinutes(5));
         await node.WaitForExitAsync();
         Assert.True(line is not null, node.Errors + File.ReadAllText(_folder["example.log"]));
-        return JsonSerializer.Deserialize<PageOutcome>(line, JsonSerializerOptions.Web)!;
+        return JsonSerializer.Deserialize<T>(line, JsonSerializerOptions.Web)!;
     }
 
     private sealed record PageOutcome(
         List<string> Statuses, List<string> Captions, List<int> Widths, string ClientOutcome);
+
+    private sealed record CarelessOutcome(
+        long OffsetAfterReload, List<string> Errors, List<int> UrlsOfRejectedFile, int UndoButtons);
 }

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
+using Millrace.Engines;
 using Millrace.Testing;
 using Millrace.Testing.Servers;
 
@@ -8,6 +10,7 @@ namespace Millrace.Servers.Tests.Serve;
 public sealed class ResumableUploadTests
 {
     private const string Patch = "application/offset+octet-stream";
+    private const string Small = "p16-fossa.jpg";
 
     [Fact]
     public async Task Upload_DuringABackupAndAfterAKill_IsNotBackedUpAndContinues()
@@ -40,6 +43,30 @@ public sealed class ResumableUploadTests
         Assert.True(backup.ExitCode == 0, backup.Errors);
         foreach (var saved in folder.Files.Select(file => File.ReadAllBytes(folder[file])))
             Assert.All([5000, 50_000], start => Assert.Equal(-1, saved.AsSpan().IndexOf(photo.AsSpan(start, 64))));
+    }
+
+    [Fact]
+    public async Task PythonSample_WithOneFileForTwoUrls_StoresBoth()
+    {
+        using var folder = new TemporaryDirectory();
+        await using var service = await Service.StartAsync();
+        var sample = Documents.Blocks("guides/uploads.md", "python").Single();
+        var script = "import sys\nurl, path = sys.argv[1:]\n" + sample;
+
+        foreach (var path in (string[])["a", "b"])
+        {
+            using var signed = await service.Client.PostAsJsonAsync("/v1/originals:sign-upload", new { path }, Cancel);
+            var url = (string)(await signed.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["url"]!;
+            var start = new ProcessStartInfo("/usr/bin/python3", ["-c", script, url, TestFiles.PhotoPath(Small)])
+            {
+                WorkingDirectory = folder.Path,
+                Environment = { ["no_proxy"] = "127.0.0.1" },
+            };
+            (await ChildProcess.RunAsync(start)).EnsureSuccess("The sample");
+
+            var stored = await service.Client.GetByteArrayAsync($"/v1/originals/{path}", Cancel);
+            Assert.Equal(TestFiles.Photo(Small), stored);
+        }
     }
 
     private static async Task<int> ReadOffsetAsync(Service service, string upload)
