@@ -21,14 +21,16 @@ internal static class SlowTransferDrill
     private const int StalledClients = 17;
     private const int SlowWriters = 4;
     private const int Downloads = 2;
+    private const int TusClients = 3;
+    private const int TusBytesPerSecond = 4_000;
 
     // Far below the 30 seconds for which a request would wait for a stalled client.
     private const double LatencySecondsMax = 10;
 
     public static Drill Drill { get; } = new(
-        "slow-transfers", "An upload at 20 KB per second succeeds, and a stalled one gets 408. While large uploads "
-        + "stall, downloads are slow and results stay unread, the same tenant's uploads and uncached image URLs "
-        + "succeed within 10 s.",
+        "slow-transfers", "An upload at 20 KB per second succeeds, and a stalled one gets 408. A slow or stalled "
+        + "tus upload gets 423, and continues on another edge. While large uploads stall, downloads are slow and "
+        + "results stay unread, the same tenant's uploads and uncached image URLs succeed within 10 s.",
         ActAsync)
     {
         Checks = static (_, facts) => [CheckSameTenant(facts)],
@@ -45,6 +47,7 @@ internal static class SlowTransferDrill
         var urls = new ImageUrlRequests(client, context.History, cancellationToken);
         var uploads = new Conversions(client, context.History, cancellationToken);
         using var slow = new SlowUploads(edge, caller, region.Images[0].Bytes, context.Time);
+        using var tus = new SlowTusUploads(region.EdgeAddresses, caller, region.Images[0].Bytes, context.Time);
         var readers = new SlowReaders(edge, caller, context.Time);
 
         context.Faults.Record(Fault, EntryType.Invoke, "");
@@ -54,7 +57,7 @@ internal static class SlowTransferDrill
                 new Pump(100, context.Time).RunAsync(() => 2 * context.LoadScale, RequestAsync, stop)),
             async () =>
             {
-                await TransferAsync(context, slow, cancellationToken);
+                await TransferAsync(context, slow, tus, cancellationToken);
                 var trace = FormattableString.Invariant($"{readers.Downloading} slow downloads were in progress");
                 context.Faults.Record(Fault, readers.Downloading > 0 ? EntryType.Ok : EntryType.Info, trace);
             },
@@ -67,10 +70,13 @@ internal static class SlowTransferDrill
             : uploads.ConvertAsync(caller, region.Images[0], SameTenant);
     }
 
-    private static async Task TransferAsync(DrillContext context, SlowUploads slow, CancellationToken cancellationToken)
+    private static async Task TransferAsync(
+        DrillContext context, SlowUploads slow, SlowTusUploads tus, CancellationToken cancellationToken)
     {
         var writers = Start(SlowWriters, () => slow.SendSlowlyAsync(cancellationToken));
         var stalled = Start(StalledClients, () => slow.StallAsync(cancellationToken));
+        var slowTus = Start(TusClients, () => tus.UploadAsync(TusBytesPerSecond, cancellationToken));
+        var stalledTus = Start(TusClients, () => tus.UploadAsync(bytesPerSecond: 0, cancellationToken));
         var resume = new TaskCompletionSource();
         var unread = new List<Task<string>>();
         for (var client = 0; client < StalledClients; client++)
@@ -83,6 +89,8 @@ internal static class SlowTransferDrill
         resume.SetResult();
         Expect(context, "slow uploads", "200", await writers);
         Expect(context, "stalled uploads", "408", await stalled);
+        Expect(context, "slow tus uploads", SlowTusUploads.Resumed, await slowTus);
+        Expect(context, "stalled tus uploads", SlowTusUploads.Resumed, await stalledTus);
         Expect(context, "late reads", "200", await Task.WhenAll(unread));
     }
 
