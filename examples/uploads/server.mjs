@@ -55,7 +55,7 @@ async function createUploadUrl() {
 async function createTusUpload(request, response) {
   const url = new URL(await createUploadUrl());
   const tusHeaders = Object.entries(request.headers).filter(([name]) => /^(tus|upload)-/.test(name));
-  const headers = tusHeaders.map(([name, value]) => [name, String(value)]);
+  const headers = Object.fromEntries(tusHeaders.map(([name, value]) => [name, String(value)]));
   const created = await fetch(`${MILLRACE_URL}/v1/signed-uploads${url.search}`, { method: "POST", headers });
   const location = created.headers.get("Location");
   response.writeHead(created.status, location ? { Location: new URL(location, url).href } : {});

@@ -112,6 +112,7 @@ public sealed class ErasureTests
         Assert.Equal(1, erased.GetProperty("uploads").GetInt32());
         Assert.DoesNotContain(server.Store.Keys, key => server.Store.Bytes(ObjectKey.Parse(key))?.Length == 500);
         Assert.Equal(403, (await upload.PatchAsync(500, image[500..])).Status);
+        Assert.Equal(404, (await upload.SendAsync("HEAD")).Status);
     }
 
     [Fact]

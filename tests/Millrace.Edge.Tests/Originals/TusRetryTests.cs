@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Millrace.Core.Availability;
 using Millrace.Edge.Admission;
-using Millrace.Edge.Tests.Erasure;
 using Millrace.Testing;
 using static Millrace.Edge.Tests.Originals.OriginalsServer;
 using static Millrace.Edge.Tests.Originals.TusClient;
@@ -105,18 +104,15 @@ public sealed class TusRetryTests
 
     // The Java client creates a new upload only after 404.
     [Fact]
-    public async Task Head_AfterAnErasureOrARevocation_Returns404()
+    public async Task Head_AfterARevocation_Returns404()
     {
         await using var server = await StartAsync();
-        var erased = await CreateAsync(server, await server.SignAsync(new { path = "sellers/4/a" }), Photo.Length);
-        var revoked = await CreateAsync(server, await server.SignAsync(new { path = "b" }), Photo.Length);
+        var revoked = await CreateAsync(server, await server.SignAsync(new { path = "a" }), Photo.Length);
 
-        await server.EraseAsync();
-        var afterErasure = await erased.SendAsync("HEAD");
         server.Keys.Feed.Put(Accounts.Key(KeyServer.Own, KeyServer.Tenant) with { IsRemoved = true });
         await server.Keys.UntilAsync(KeyServer.Own, HttpStatusCode.Unauthorized);
 
-        Assert.Equal((404, 404), (afterErasure.Status, (await revoked.SendAsync("HEAD")).Status));
+        Assert.Equal(404, (await revoked.SendAsync("HEAD")).Status);
         Assert.Equal("403 upload-url-invalid", (await revoked.PatchAsync(0, Photo)).Outcome);
     }
 

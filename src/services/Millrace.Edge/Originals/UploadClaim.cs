@@ -6,8 +6,8 @@ namespace Millrace.Edge.Originals;
 
 /// <summary>
 /// The object that marks a single-use upload URL as used. It contains the file's hash until the file is stored, so that
-/// only this file can be sent again, and is empty afterward. A second object has the ID of the upload's event. Keys sort
-/// by the URL's expiration.
+/// only this file can be sent again, and is empty afterward. A second object has the ID of the upload's event. Keys
+/// sort by the URL's expiration.
 /// </summary>
 internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
 {
@@ -47,7 +47,7 @@ internal sealed class UploadClaim(Guid id, DateTimeOffset expiresAt)
     /// <summary>Returns the ID of the event, which has the time of the upload and is the same for a retry.</summary>
     public async Task<Guid> ReadEventIdAsync(IObjectStore store)
     {
-        // Release 0.7 gave the event the URL's ID.
+        // If a URL was used without storing this object, its event has the URL's ID.
         await using var stored = await store.GetAsync(_eventKey, null, CancellationToken.None);
         if (stored is null) return id;
         var bytes = new byte[stored.Head.Length];

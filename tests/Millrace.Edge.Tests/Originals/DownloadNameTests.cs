@@ -1,8 +1,7 @@
 using System.Net.Http.Headers;
 using Millrace.Edge.Delivery.Responses;
-using Millrace.Edge.Tests.Originals;
 
-namespace Millrace.Edge.Tests.Delivery;
+namespace Millrace.Edge.Tests.Originals;
 
 public sealed class DownloadNameTests
 {
