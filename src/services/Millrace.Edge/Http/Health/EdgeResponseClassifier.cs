@@ -26,15 +26,16 @@ internal sealed class EdgeResponseClassifier : IResponseClassifier
         if (context.RequestAborted.IsCancellationRequested || problem is { IsClientDisconnected: true })
             return ResponseKind.Unheard;
         if (problem is not null && ProblemKinds.Overload.Contains(problem.Kind)) return ResponseKind.Shed;
-
-        // A tus client gets this status in place of others.
-        var status = context.Response.StatusCode;
-        if (status == TusProblems.ResumeLater.Status) status = problem?.Kind.Status ?? status;
+        var status = GetTrueStatus(context.Response.StatusCode, problem);
         var isWell = status < StatusCodes.Status500InternalServerError || IsSourceFailure(problem);
         return hasEnded && isWell
             ? ResponseKind.Good
             : ResponseKind.Bad;
     }
+
+    // A tus client gets one status in place of several others.
+    private static int GetTrueStatus(int sent, Problem? problem) =>
+        sent == TusProblems.ResumeLater.Status && problem is not null ? problem.Kind.Status : sent;
 
     // These statuses indicate a failure of the source server that the client specified.
     private static bool IsSourceFailure(Problem? problem) =>
