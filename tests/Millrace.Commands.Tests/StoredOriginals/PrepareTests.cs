@@ -51,8 +51,8 @@ public sealed class PrepareTests : IAsyncLifetime
         Assert.Equal((string?)info.Metadata["thumbhash"], (string)data["thumbhash"]!);
         Assert.Equal(7, (int)data["context"]!["listing"]!);
         Assert.Equal(
-            """[{"options":"w:60/f:auto","formats":["jpeg","webp","avif"]}]""", data["prepared"]!.ToJsonString());
-        foreach (var accept in (string[])["*/*", "image/webp", "image/avif"])
+            """[{"options":"w:60/f:auto","formats":["jpeg","webp"]}]""", data["prepared"]!.ToJsonString());
+        foreach (var accept in (string[])["*/*", "image/webp", "image/avif,image/webp"])
         {
             var prepared = await ViewAsync("w:60/f:auto", "a.jpg", accept);
             var converted = await ViewAsync("w:60/f:auto/ct:other", "a.jpg", accept);
