@@ -91,12 +91,16 @@ prepare_machines() {
 upgrade_drill() {
   local source=artifacts/releases/$1
   prepare_machines
-  if [ ! -x "$source/program/kernel/Millrace.Kernel" ]; then
+  if [ ! -e "$source/program/kernel/Millrace.Kernel.dll" ]; then
     git cat-file -e "$2^{commit}" || die "release $1 is not in this clone; run git fetch --unshallow"
     say "building release $1"
     mkdir -p "$source" && git archive "$2" | tar -x -C "$source"
-    # The release may target an earlier .NET than the installed one.
-    cp global.json "$source" && RollForward=Major "$source/dev" publish program
+    # The release may target an earlier .NET than the installed one, so its kernel is not compiled to native code.
+    local options=(-c Release --ucr --no-self-contained -p:Aot=ready -p:RollForward=Major -p:RunAnalyzers=false
+      -p:UseSharedCompilation=true -v quiet -nologo)
+    cp global.json "$source" && "$source/packaging/face-model"
+    dotnet publish "$source/src/app/Millrace" "${options[@]}" -o "$source/program"
+    dotnet publish "$source/src/imaging/Millrace.Kernel" "${options[@]}" -o "$source/program/kernel"
   fi
   drills/machines/run --from "$source" "$source/docs/operate/regions.md" docs/operate/upgrade.md
 }
