@@ -24,6 +24,9 @@ public sealed partial class InstructionTests(Kernels kernels)
     private const int Once = 1;
     private const int More = 2;
 
+    // Without dav1d, both routes decode AVIF with libaom, so the fast path saves only the conversion to RGB.
+    private const double LibaomRatioMax = 0.85;
+
     private static readonly TimeSpan ValgrindTimeout = TimeSpan.FromMinutes(5);
 
     [Theory]
@@ -68,7 +71,8 @@ public sealed partial class InstructionTests(Kernels kernels)
 
             var ratio = await MeasureAsync(path, transform) / await MeasureAsync(path, transform + ThroughLibvips);
 
-            Assert.InRange(ratio, 0.01, ratioMax);
+            var usesLibaom = kind == "avif" && !kernels.Build.Contains("libdav1d", StringComparison.Ordinal);
+            Assert.InRange(ratio, 0.01, usesLibaom ? LibaomRatioMax : ratioMax);
         }
         finally
         {
