@@ -12,10 +12,10 @@ internal static partial class HistoryRules
         "DynamoTable.cs", "EdgeReport.cs", "IIdentityFeed.cs", "IndexChecksum.cs", "IndexCommit.cs", "LedgerSchema.cs",
         "LostEpochTests.cs", "MigrationMark.cs", "ObjectDatabase.cs", "OriginalActionsEndpoint.cs",
         "OriginalRestorer.cs", "OriginalSweep.cs", "PoisonEventDto.cs", "PurgeScope.cs", "RegionFollowingTests.cs",
-        "RegionSecrets.cs", "TransferHistory.cs", "TrashIndex.cs", "TrashState.cs", "TrashedOriginal.cs",
+        "TransferHistory.cs", "TrashIndex.cs", "TrashState.cs", "TrashedOriginal.cs",
         "UpdateGuard.cs", "WebhookDelivery.cs",
         "OpenOriginals.cs", "OpenOriginalsMigration.cs", "OpenOriginalsTests.cs", "TenantExtras.cs",
-        "Takeover.cs", "TakeoverTests.cs", "WatermarkTags.cs",
+        "Takeover.cs", "TakeoverTests.cs", "WatermarkTags.cs", "DirectoryConversion.cs", "InitConversionTests.cs",
     ];
 
     /// <summary>Finds every line that names a release, unless the file reads a stored format.</summary>

@@ -47,7 +47,7 @@ internal static class InitCommand
 
     private static readonly Option<bool> Convert = new("--convert")
     {
-        Description = "Convert a directory of release 0.7 or earlier. Edits become your own settings, and the command "
+        Description = "Convert a directory of an earlier release. Edits become your own settings, and the command "
             + "names those that it cannot carry over. The region stays without TLS.",
     };
 
