@@ -79,6 +79,7 @@ public static class KernelHost
             + $"{Vips.GetVersion()}{ExternalCodecs.DescribeBuild()}{Accelerators.DescribeBuild()}"
             + $"{VideoRequests.DescribeBuild()}; "
             + (FaceNetwork.IsInstalled ? "" : KernelBuild.NoFacesToken + "; ")
+            + (ThaiWords.IsAvailable ? KernelBuild.ThaiToken + "; " : "")
             + KernelBuild.GetFontsToken(InstalledFonts.Fingerprint);
     }
 

@@ -66,10 +66,13 @@ internal static class KernelDiagnostics
         return string.Concat(missing);
     }
 
-    private static string DescribeFonts(string build) =>
-        build.Contains(KernelBuild.GetFontsToken(null), StringComparison.Ordinal)
-            ? "; to draw text: apt-get install fontconfig-config fonts-dejavu-core"
-            : "";
+    private static string DescribeFonts(string build)
+    {
+        if (build.Contains(KernelBuild.GetFontsToken(null), StringComparison.Ordinal))
+            return "; to draw text: apt-get install fontconfig-config fonts-dejavu-core";
+        var wrapsThai = build.Contains(KernelBuild.ThaiToken, StringComparison.Ordinal);
+        return wrapsThai ? "" : "; to wrap Thai between words: apt-get install libthai0";
+    }
 
     private static string DescribeFaces(string build) =>
         build.Contains(KernelBuild.NoFacesToken, StringComparison.Ordinal)

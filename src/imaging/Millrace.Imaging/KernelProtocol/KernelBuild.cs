@@ -23,6 +23,9 @@ public static class KernelBuild
     /// <summary>The token in a build string that indicates that the kernel was built without the face model.</summary>
     public const string NoFacesToken = "no face model";
 
+    /// <summary>The token in a build string that indicates that Thai is wrapped between words.</summary>
+    public const string ThaiToken = "libthai";
+
     /// <summary>Tells the operator how to get the face model.</summary>
     public const string FaceModelAdvice = "install a release package, or run ./dev face-model and build again";
 

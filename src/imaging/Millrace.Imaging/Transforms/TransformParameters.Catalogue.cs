@@ -244,7 +244,7 @@ public static partial class TransformParameters
         Create("on-damage", Damages.Value,
             "How to handle an image with missing or corrupt pixel data. 'refuse' rejects the image. 'keep' converts "
             + "the readable data and adds the Millrace-Damaged response header. It also accepts an SVG, PDF or "
-            + "Illustrator file of which visible content cannot be drawn.",
+            + "Illustrator file of which visible content cannot be drawn, and a text with letters that no font has.",
             "refuse", "keep", Set<bool>((t, v) => t with { KeepsDamaged = v }),
             t => TransformSerializer.Name(Damages, t.KeepsDamaged, false)),
     ];

@@ -54,6 +54,7 @@ internal sealed class Converter
                 JxlDecoder.CheckCountable(request.Source.Span, request.Workload.GetMaxDecodedFrames(header.Format));
             var lacksArtwork = request.Operation == KernelOperation.Convert && Omissions.Accept(
                 IllustratorCheck.FindOmission(request.Source.Span, header.Format), request.Transform);
+            var lacksLetters = Fonts.LacksLetters(request.Transform);
             var (prepared, warnings, isIncomplete) = SvgRequests.Prepare(request, header, _limits);
             var outcome = header.Format.IsVideo()
                 ? VideoRequests.Convert(
@@ -61,7 +62,7 @@ internal sealed class Converter
                 : ConvertPrepared(prepared, new(GetArray(prepared.Source), header), pixels);
             if (outcome.Image is not { } image) return outcome;
             image.Warnings |= warnings;
-            image.IsDamaged |= lacksArtwork || isIncomplete;
+            image.IsDamaged |= lacksArtwork | lacksLetters | isIncomplete;
             return outcome;
         }
         catch (ImageDecodeException exception)

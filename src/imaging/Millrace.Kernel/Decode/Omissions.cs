@@ -1,3 +1,4 @@
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Transforms;
 
 namespace Millrace.Kernel.Decode;
@@ -8,10 +9,11 @@ internal static class Omissions
     /// <summary>Returns whether content is missing.</summary>
     /// <param name="reason">Why content is missing, or null if none is.</param>
     /// <exception cref="ImageDecodeException">Content is missing, and the transform does not accept that.</exception>
-    public static bool Accept(string? reason, Transform transform)
+    public static bool Accept(
+        string? reason, Transform transform, ConversionFailure failure = ConversionFailure.UnsupportedFormat)
     {
         if (reason is null) return false;
         if (transform.KeepsDamaged) return true;
-        throw ImageDecodeException.Unsupported($"{reason} With on-damage=keep, the incomplete image is returned.");
+        throw new ImageDecodeException(failure, $"{reason} With on-damage=keep, the incomplete image is returned.");
     }
 }

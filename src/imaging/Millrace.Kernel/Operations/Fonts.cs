@@ -1,12 +1,13 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
+using Millrace.Imaging.Conversions;
+using Millrace.Imaging.Transforms;
+using Millrace.Kernel.Decode;
 using Millrace.Kernel.Typefaces;
 using NetVips;
 
 namespace Millrace.Kernel.Operations;
 
 /// <summary>Renders the text of watermarks.</summary>
-internal static partial class Fonts
+internal static class Fonts
 {
     private const string Sans = "sans 16";
     private const int Dpi = 72;
@@ -24,6 +25,17 @@ internal static partial class Fonts
         // Suppress the warning that Pango logs for every missing glyph.
         Log.SetLogHandler("Pango", Enums.LogLevelFlags.Warning, (_, _, _) => { });
         using var sample = Image.Text("W", font: Sans, rgba: true);
+        ThaiWords.Load();
+    }
+
+    /// <summary>Returns whether the texts of a transform have letters that no font has.</summary>
+    /// <exception cref="ImageDecodeException">Letters are missing, and the transform does not accept that.</exception>
+    public static bool LacksLetters(Transform transform)
+    {
+        var reason = transform.GetWatermarks().Where(watermark => watermark.IsText)
+            .Select(watermark => TextMarkup.GetPlainText(watermark.Source[Watermark.Text.Length..]))
+            .Select(FontCoverage.FindMissing).FirstOrDefault(each => each is not null);
+        return Omissions.Accept(reason, transform, ConversionFailure.WatermarkUnreadable);
     }
 
     /// <summary>Renders text in Pango markup. The default color is black.</summary>
@@ -33,7 +45,8 @@ internal static partial class Fonts
     public static Image Render(string markup, TextBox? box, double scale = 1)
     {
         if (InstalledFonts.Fingerprint is null) throw new VipsException("No fonts are installed.");
-        var text = ScaleSpacing(markup, scale);
+        // Pango scales font sizes with the resolution, but not letter spacing.
+        var text = TextMarkup.Prepare(WatermarkMarkup.ScaleSpacing(markup, scale), wraps: box is not null);
         var dpi = (int)Math.Ceiling(Dpi * scale);
         if (box is null) return Image.Text(text, font: Sans, dpi: dpi, rgba: true);
         var width = (int)Math.Min((double)box.Width * dpi / Dpi, SideMax);
@@ -55,14 +68,6 @@ internal static partial class Fonts
         var most = Math.Min(SideMax / Math.Max(Math.Max(width, height), 16), Math.Sqrt(PixelsMax / pixels));
         return Math.Max(1, Math.Min(preferred, most));
     }
-
-    // Pango scales font sizes with the resolution, but not letter spacing.
-    private static string ScaleSpacing(string markup, double scale) => LetterSpacing().Replace(markup, match =>
-        ((int)(int.Parse(match.ValueSpan, CultureInfo.InvariantCulture) * scale))
-            .ToString(CultureInfo.InvariantCulture));
-
-    [GeneratedRegex("""(?<=<span[^<>]* letter_spacing=["'])-?[0-9]{1,6}""")]
-    private static partial Regex LetterSpacing();
 }
 
 /// <summary>The width in which a text wraps, in pixels at a scale of 1, and the alignment of its lines.</summary>

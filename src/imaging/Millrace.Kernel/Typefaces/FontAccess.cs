@@ -8,7 +8,8 @@ namespace Millrace.Kernel.Typefaces;
 /// <summary>
 /// Lets the renderers read fonts inside the sandbox. They open font files by path whenever a thread needs a new face or
 /// size, so their calls are redirected to the files that <see cref="InstalledFonts"/> already holds. The sandbox itself
-/// is unchanged, and still denies every system call that opens a file.
+/// is unchanged, and still denies every system call that opens a file. The renderers do not notice if fonts are
+/// installed or removed later.
 /// </summary>
 internal static unsafe partial class FontAccess
 {
@@ -25,12 +26,17 @@ internal static unsafe partial class FontAccess
     {
         var open = (nint)(delegate* unmanaged<nint, int, int>)&Open;
         var openStream = (nint)(delegate* unmanaged<nint, byte*, nint>)&OpenStream;
+        var getStatus = (nint)(delegate* unmanaged<int>)&GetStatus;
         var functions = new Dictionary<string, nint>
         {
             ["open"] = open,
             ["open64"] = open,
             ["fopen"] = openStream,
             ["fopen64"] = openStream,
+            ["access"] = (nint)(delegate* unmanaged<nint, int>)&CheckAccess,
+            ["stat"] = getStatus,
+            ["stat64"] = getStatus,
+            ["__xstat64"] = getStatus,
         };
         Redirect("libvips.so.42", typeof(NetVips.Image).Assembly, functions);
         if (hasPdfium) Redirect("pdfium", typeof(FontAccess).Assembly, functions);
@@ -59,6 +65,14 @@ internal static unsafe partial class FontAccess
         var (start, length) = Mappings.GetOrAdd(font, Map);
         return start == -1 ? Deny(0) : fmemopen(start, length, mode);
     }
+
+    [UnmanagedCallersOnly]
+    private static int CheckAccess(nint path) => Find(path) is null ? Deny(-1) : 0;
+
+    // Fontconfig looks for changed directories every 30 seconds. If it saw one, it would discard its index, and the
+    // sandbox would leave the new index empty.
+    [UnmanagedCallersOnly]
+    private static int GetStatus() => Deny(-1);
 
     private static (nint Start, nuint Length) Map(SafeFileHandle font)
     {

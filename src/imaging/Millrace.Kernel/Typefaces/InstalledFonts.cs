@@ -27,6 +27,9 @@ internal static partial class InstalledFonts
     /// <summary>The directories that contain the fonts.</summary>
     public static IReadOnlyList<string> Directories { get; private set; } = [];
 
+    /// <summary>The fonts that fontconfig is configured with, which are those that Pango can use.</summary>
+    public static IReadOnlyList<SafeFileHandle> TextFonts { get; private set; } = [];
+
     /// <summary>A hash of the fonts' paths and sizes, or null if no fonts are installed.</summary>
     public static string? Fingerprint { get; private set; }
 
@@ -34,7 +37,8 @@ internal static partial class InstalledFonts
     public static void Open()
     {
         string[] standard = ["/usr/share/fonts", "/usr/local/share/fonts"];
-        Directories = [.. standard.Concat(ReadConfiguredDirectories()).Distinct().Where(Directory.Exists)];
+        string[] configured = [.. ReadConfiguredDirectories()];
+        Directories = [.. standard.Concat(configured).Distinct().Where(Directory.Exists)];
         var paths = Directories.SelectMany(directory => Directory.EnumerateFiles(directory, "*", Recursive))
             .Where(path => Extensions.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase))
             .Distinct().Order(StringComparer.Ordinal).Take(GetCountLimit());
@@ -45,11 +49,16 @@ internal static partial class InstalledFonts
             Files[path] = file;
             hash.Append(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{path} {RandomAccess.GetLength(file)};")));
         }
+        var used = configured.Length > 0 ? configured : standard;
+        TextFonts = [.. Files.Where(font => IsInside(font.Key, used)).Select(font => font.Value)];
         if (Files.Count > 0) Fingerprint = hash.GetCurrentHashAsUInt32().ToString("x8", CultureInfo.InvariantCulture);
     }
 
     /// <summary>Returns the open font file with the given path, or null if the path is not that of a font.</summary>
     public static SafeFileHandle? Find(string path) => Files.GetValueOrDefault(path);
+
+    private static bool IsInside(string path, string[] directories) =>
+        directories.Any(directory => path.StartsWith(directory + "/", StringComparison.Ordinal));
 
     // Half of the descriptors remain for the runtime and the renderers.
     private static int GetCountLimit() => Posix.getrlimit(Posix.ResourceOpenFiles, out var limit) == 0

@@ -173,7 +173,8 @@ public static class ProblemKinds
         "Adjust the parameters to match the image, for example its dimensions.");
 
     public static ProblemKind WatermarkUnreadable { get; } = new(422, "watermark-unreadable",
-        "The watermark image cannot be read", "Use a complete watermark image in a supported format.");
+        "The watermark cannot be read or drawn",
+        "Use a complete watermark image in a supported format, or install a font for the letters of a text.");
 
     public static ProblemKind KernelCrashed { get; } = new(422, "kernel-crashed",
         "The kernel crashed while processing the image",
