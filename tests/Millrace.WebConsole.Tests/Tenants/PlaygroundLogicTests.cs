@@ -39,6 +39,44 @@ public sealed class PlaygroundLogicTests
         widths,
         SrcSet.GetVariants(TransformParser.Parse(query).Value!.Transform, 2000, 1000).Select(each => each.Width));
 
+    [Theory]
+    [InlineData(
+        "width=800&watermark=text:Sale&watermark-gravity=south-east&watermark-margin=20&watermark-shadow=2",
+        "width=400&watermark=text:<span size='8192'>Sale</span>&watermark-gravity=south-east&watermark-margin=10"
+        + "&watermark-shadow=1")]
+    [InlineData(
+        "width=800&watermark=text:<span size='57344' letter_spacing='2048'>Sale</span>&watermark-wrap=600",
+        "width=400&watermark=text:<span size='8192'><span size='28672' letter_spacing='1024'>Sale</span></span>"
+        + "&watermark-wrap=300")]
+    [InlineData(
+        "width=800&watermark=text:Sale&watermark-size=200,0&watermark-tiles=40,10%25",
+        "width=400&watermark=text:Sale&watermark-size=100,0&watermark-tiles=20,10%25")]
+    [InlineData(
+        "width=800&watermark=text:Sale&watermark-scale=50", "width=400&watermark=text:Sale&watermark-scale=50")]
+    [InlineData("width=800&padding=40&blur=8&pixelate=20", "width=400&padding=20&blur=4&pixelate=10")]
+    public void SrcSet_ScalesTheLengthsWithTheImage(string full, string half) => Assert.Equal(
+        TransformParser.Parse(half).Value!.Transform.ToString(),
+        SrcSet.GetVariants(TransformParser.Parse(full).Value!.Transform, 2000, 1000).First().Transform.ToString());
+
+    [Fact]
+    public void SrcSet_WithASmallSource_ScalesTheTextByTheActualWidth()
+    {
+        var transform = TransformParser.Parse("width=800&watermark=text:Sale").Value!.Transform;
+
+        var largest = SrcSet.GetVariants(transform, 1000, 500).Last();
+
+        Assert.Equal(1000, largest.Width);
+        Assert.Equal("text:<span size='20480'>Sale</span>", largest.Transform.Watermark!.Source);
+    }
+
+    [Fact]
+    public void SrcSet_WithATextThatCannotBeScaled_OffersOneWidth()
+    {
+        var transform = TransformParser.Parse("width=800&watermark=text:" + new string('a', 300)).Value!.Transform;
+
+        Assert.Equal(800, Assert.Single(SrcSet.GetVariants(transform, 2000, 1000)).Width);
+    }
+
     [Fact]
     public void Curl_QuotesTheFileNameForTheShell() => Assert.Contains(
         @"'@it'\''s $(x).jpg'", new Snippets("http://host", null).Curl("it's $(x).jpg", new("width=5")));

@@ -10,16 +10,14 @@ internal static class SrcSet
 
     /// <summary>
     /// Returns each variant with the width of its result. A variant is left out if its result would have the same
-    /// width as another one or a different shape, which happens when the source has too few pixels.
+    /// width as another one or a different shape, which happens when the source has too few pixels. It is also left
+    /// out if one of its lengths or its text would exceed a limit.
     /// </summary>
     public static IEnumerable<(Transform Transform, int Width)> GetVariants(Transform transform, int width, int height)
     {
         var full = Geometry.GetResultSize(transform, width, height);
-        var sized = transform is { Width: null, Height: null } ? transform with { Width = full.Width } : transform;
         return Factors
-            .Select(factor => factor == 1
-                ? transform
-                : sized with { Width = Scale(sized.Width, factor), Height = Scale(sized.Height, factor) })
+            .Select(factor => factor == 1 ? transform : Resize(transform, factor, width, height)).OfType<Transform>()
             .Select(variant => (Transform: variant, Size: Geometry.GetResultSize(variant, width, height)))
             .Where(each => Math.Abs(((double)each.Size.Width * full.Height / full.Width) - each.Size.Height) <= 2)
             .Select(each => (each.Transform, each.Size.Width)).DistinctBy(each => each.Width);
@@ -38,6 +36,15 @@ internal static class SrcSet
             """);
     }
 
-    private static int? Scale(int? length, double factor) =>
-        length is null ? null : (int)Math.Clamp(Math.Round(length.Value * factor), 1, Transform.SideMax);
+    // The source can limit the size, so the other lengths follow the actual width.
+    private static Transform? Resize(Transform transform, double factor, int width, int height)
+    {
+        int GetWidth(Transform each) => Geometry.GetResultSize(each with { Padding = default }, width, height).Width;
+        var hasSize = transform is not { Width: null, Height: null };
+        var sized = hasSize ? transform : transform with { Width = GetWidth(transform) };
+        var resized = new PixelScale(factor).ApplyToSize(sized);
+        var actual = (double)GetWidth(resized) / GetWidth(transform);
+        if (actual == 1) return null;
+        return TransformParser.Parse(new PixelScale(actual).ApplyToEffects(resized).ToString()).Value?.Transform;
+    }
 }
