@@ -31,7 +31,7 @@ internal static partial class SvgInvariants
     private static void CheckNormalization(SvgDocument document)
     {
         var size = document.Size;
-        new SvgNormalizer().Normalize(document);
+        new SvgNormalizer(new SquareFonts()).Normalize(document);
         _ = SvgExpansion.Check(document);
         var normalized = document.ToBytes();
         _ = XDocument.Load(new MemoryStream(normalized));
@@ -97,4 +97,13 @@ internal static partial class SvgInvariants
         """@import|(image|image-set|src|expression)\(|url\((?!\s*['"]?(#|data:(?!image/svg|text)))""",
         RegexOptions.IgnoreCase)]
     private static partial Regex Load();
+
+    private sealed class SquareFonts : ISvgFonts
+    {
+        public string? FindMissing(string text) => null;
+
+        public double Measure(string text, SvgFont font) => text.Length;
+
+        public SvgEmoji? DrawEmoji(string character) => new([], 1, 1);
+    }
 }

@@ -34,7 +34,7 @@ public sealed class SvgPropertyTests
     private static byte[] Prepare(byte[] svg)
     {
         var document = new SvgReader(1 << 20).Read(svg).Value!;
-        new SvgNormalizer().Normalize(document);
+        new SvgNormalizer(new NoFonts()).Normalize(document);
         return document.ToBytes();
     }
 
@@ -52,5 +52,14 @@ public sealed class SvgPropertyTests
             .. Enumerable.Range(0, Columns * Rows).Select(
                 i => screen.Crop(i % Columns * Width, i / Columns * Height, Width, Height)),
         ];
+    }
+
+    private sealed class NoFonts : ISvgFonts
+    {
+        public string? FindMissing(string text) => null;
+
+        public double Measure(string text, SvgFont font) => text.Length;
+
+        public SvgEmoji? DrawEmoji(string character) => null;
     }
 }

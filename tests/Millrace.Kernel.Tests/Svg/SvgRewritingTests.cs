@@ -22,9 +22,11 @@ public sealed class SvgRewritingTests(Kernels kernels)
     }
 
     [Fact]
-    public async Task PathLength_GivesAWarning()
+    public async Task PathLength_WithDashesInPercent_GivesAWarning()
     {
-        using var image = (await kernels.TryAsync(Create("<path d='M0 9H90' pathLength='1'/>"), "")).Image;
+        var svg = Create("<path d='M0 9H90' pathLength='1' stroke-dasharray='5%'/>");
+
+        using var image = (await kernels.TryAsync(svg, "")).Image;
 
         Assert.Equal(ImageWarnings.SvgPathLength, image!.Warnings);
     }

@@ -35,7 +35,7 @@ public static class WarningCodes
     private static readonly (ImageWarnings Warning, string Code, string Description)[] Known =
     [
         (ImageWarnings.SvgForeignObject, "svg-foreign-object",
-            "HTML in a foreignObject element was omitted. Export the labels as SVG text."),
+            "HTML in a foreignObject element was omitted or simplified. Export the labels as SVG text."),
         (ImageWarnings.SvgTextPath, "svg-text-path", "Text on a path was omitted. Convert the text to outlines."),
         (ImageWarnings.SvgTextPosition, "svg-text-position",
             "The positions, rotation or length of characters were ignored. Convert the text to outlines."),
@@ -44,7 +44,7 @@ public static class WarningCodes
         (ImageWarnings.SvgEmbeddedImage, "svg-embedded-image",
             "An embedded image is damaged or unsupported. Embed a valid PNG or JPEG image."),
         (ImageWarnings.SvgFont, "svg-font",
-            "A font that the SVG defines was replaced by an installed font. Convert the text to outlines."),
+            "A font that the SVG needs is not installed, or emoji lost their colors. Convert the text to outlines."),
         (ImageWarnings.SvgCssVariable, "svg-css-variable",
             "Some CSS variables may not have been applied. Replace the variables with their values."),
         (ImageWarnings.SvgCss, "svg-css",

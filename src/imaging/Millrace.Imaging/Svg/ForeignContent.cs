@@ -3,11 +3,15 @@ using Millrace.Imaging.Svg.Css;
 
 namespace Millrace.Imaging.Svg;
 
-/// <summary>Watches the HTML that <see cref="SvgReader"/> skips, and sets <see cref="SvgElement.ShowsHtml"/>.</summary>
+/// <summary>
+/// Watches the HTML that <see cref="SvgReader"/> skips, and sets <see cref="SvgElement.ShowsHtml"/> and
+/// <see cref="SvgElement.Html"/>.
+/// </summary>
 internal sealed class ForeignContent
 {
     private static readonly HashSet<string> Pictures = CssText.CreateSet("img svg video input button hr");
 
+    private readonly List<SvgElement> _open = [];
     private SvgElement? _container;
     private int _depth;
     private bool _isInCode;
@@ -16,8 +20,29 @@ internal sealed class ForeignContent
     public void Visit(XmlReader xml, SvgElement? element)
     {
         if (xml.Depth <= _depth) _container = null;
-        if (_container is not null) _container.ShowsHtml |= IsVisible(xml);
-        else if (element?.Name == "foreignObject") (_container, _depth) = (element, xml.Depth);
+        if (_container is not null)
+        {
+            _container.ShowsHtml |= IsVisible(xml);
+            Record(xml);
+        }
+        else if (element?.Name == "foreignObject")
+        {
+            (_container, _depth) = (element, xml.Depth);
+            _open.Clear();
+            _open.Add(element.Html = new("html", parent: null));
+        }
+    }
+
+    /// <summary>Returns the attributes of the current element that are kept, as CSS.</summary>
+    public static string GetStyle(XmlReader xml) =>
+        xml["color"] is { } color ? $"color:{color};{xml["style"]}" : xml["style"] ?? "";
+
+    private void Record(XmlReader xml)
+    {
+        var level = xml.Depth - _depth;
+        _open.RemoveRange(level, _open.Count - level);
+        if (xml.NodeType == XmlNodeType.Element) _open.Add(_open[^1].Append(xml.LocalName, ("style", GetStyle(xml))));
+        else if (xml.HasValue && !_isInCode) _open[^1].Children.Add(xml.Value);
     }
 
     private bool IsVisible(XmlReader xml)

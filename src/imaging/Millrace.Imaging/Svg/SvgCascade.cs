@@ -28,7 +28,11 @@ internal sealed class SvgCascade
     ];
 
     /// <summary>Returns the declarations that apply to an element. A later one overrides an earlier one.</summary>
-    public List<CssDeclaration> Find(SvgElement element, ref long budget)
+    public List<CssDeclaration> Find(SvgElement element, ref long budget) => Find(element, element.Style, ref budget);
+
+    /// <inheritdoc cref="Find(SvgElement, ref long)"/>
+    /// <param name="inline">The declarations of the element's style attribute.</param>
+    public List<CssDeclaration> Find(SvgElement element, IEnumerable<CssDeclaration> inline, ref long budget)
     {
         List<(int Specificity, CssDeclaration[] Declarations)> matches = [];
         foreach (var (selector, declarations) in _rules)
@@ -42,7 +46,7 @@ internal sealed class SvgCascade
         return
         [
             .. matches.OrderBy(match => match.Specificity).SelectMany(match => match.Declarations)
-                .Concat(element.Style.Where(_isRelevant)).OrderBy(each => each.IsImportant),
+                .Concat(inline.Where(_isRelevant)).OrderBy(each => each.IsImportant),
         ];
     }
 

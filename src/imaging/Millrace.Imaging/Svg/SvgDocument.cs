@@ -12,6 +12,8 @@ public sealed class SvgDocument
     /// <summary>The maximum number of SVG images that can be embedded in one another.</summary>
     public const int NestingMax = 4;
 
+    private int _ids;
+
     internal SvgDocument(SvgElement root) => Root = root;
 
     public SvgElement Root { get; internal set; }
@@ -23,6 +25,32 @@ public sealed class SvgDocument
     public List<SvgGap> Gaps { get; } = [];
 
     public SvgSize Size => SvgSize.FromRoot(Root.Get);
+
+    /// <summary>The definitions that rewriting has added, or null. No selector matches them.</summary>
+    internal SvgElement? Definitions { get; private set; }
+
+    /// <summary>Records an element that would be drawn, but with a different meaning.</summary>
+    internal void AddWrong(SvgElement element, string reason, ImageWarnings warning = ImageWarnings.SvgCss)
+    {
+        Gaps.Add(new(element, reason, IsDrawn: true));
+        Warnings |= warning;
+    }
+
+    /// <summary>Adds an element with a new ID to <see cref="Definitions"/>.</summary>
+    internal SvgElement Define(string name)
+    {
+        Definitions ??= new("defs", Root);
+        var element = Definitions.Append(name);
+        Refer(element);
+        return element;
+    }
+
+    /// <summary>Returns a reference to an element, which receives an ID if it has none.</summary>
+    internal string Refer(SvgElement element)
+    {
+        element.Attributes.TryAdd("id", FormattableString.Invariant($"millrace-{_ids++}"));
+        return "#" + element.Get("id");
+    }
 
     /// <summary>Serializes the document as UTF-8.</summary>
     public byte[] ToBytes()

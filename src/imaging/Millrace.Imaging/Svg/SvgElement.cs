@@ -9,6 +9,9 @@ namespace Millrace.Imaging.Svg;
 /// </summary>
 public sealed class SvgElement(string name, SvgElement? parent)
 {
+    private const string NeutralStyle =
+        "font-size:1em;font-family:inherit;font-weight:inherit;fill:inherit;stroke:inherit";
+
     /// <summary>The attributes that can hold a reference. The first takes precedence.</summary>
     public static IReadOnlyList<string> ReferenceAttributes { get; } = ["href", "xlink:href"];
 
@@ -25,6 +28,9 @@ public sealed class SvgElement(string name, SvgElement? parent)
 
     /// <summary>Whether the element is a <c>foreignObject</c> whose HTML shows something.</summary>
     internal bool ShowsHtml { get; set; }
+
+    /// <summary>The HTML of a <c>foreignObject</c>, as the children of an element. It is never written.</summary>
+    internal SvgElement? Html { get; set; }
 
     /// <summary>The content. Each item is an <see cref="SvgElement"/> or a string.</summary>
     internal List<object> Children { get; } = [];
@@ -56,6 +62,30 @@ public sealed class SvgElement(string name, SvgElement? parent)
         Children.Add(child);
         return child;
     }
+
+    /// <summary>Creates a span that looks like its parent, whatever the style sheets say about spans.</summary>
+    internal static SvgElement CreateSpan(SvgElement owner) => new("tspan", owner)
+    {
+        Attributes = { ["style"] = NeutralStyle },
+    };
+
+    /// <summary>Appends the result of <see cref="CreateSpan"/> and returns it.</summary>
+    internal SvgElement AppendSpan(params (string Name, string Value)[] attributes)
+    {
+        var span = CreateSpan(this);
+        foreach (var (attribute, value) in attributes) span.Attributes[attribute] = value;
+        Children.Add(span);
+        return span;
+    }
+
+    /// <summary>Sets a property so that no style sheet can change it.</summary>
+    /// <remarks>librsvg ignores some lists that are marked as important, so the property is set twice.</remarks>
+    internal void Override(string property, string value) =>
+        AddStyle([new(property, value), new(property, value, IsImportant: true)]);
+
+    /// <summary>Returns the value that <see cref="Override"/> has set, or null.</summary>
+    internal string? FindOverride(string property) =>
+        Style.LastOrDefault(each => each.Name == property && each.IsImportant).Value;
 
     /// <summary>Adds declarations that override the existing ones in the style attribute.</summary>
     internal void AddStyle(IEnumerable<CssDeclaration> declarations) =>

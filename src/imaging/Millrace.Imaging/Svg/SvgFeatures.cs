@@ -5,10 +5,8 @@ using Millrace.Imaging.Svg.Css;
 namespace Millrace.Imaging.Svg;
 
 /// <summary>Finds the features that a browser draws and the bundled librsvg does not.</summary>
-internal static partial class SvgFeatures
+internal sealed partial class SvgFeatures
 {
-    public const string PlusLighter = "plus-lighter";
-
     private const string Xhtml = "http://www.w3.org/1999/xhtml";
 
     private static readonly Dictionary<string, ImageWarnings> Elements = new()
@@ -20,16 +18,21 @@ internal static partial class SvgFeatures
 
     private static readonly HashSet<string> Functions = CssText.CreateSet(
         """
-        calc min max clamp lab lch oklab oklch color color-mix light-dark circle ellipse inset polygon
-        matrix3d translate3d scale3d rotate3d rotateX rotateY rotateZ translateZ perspective
+        calc min max clamp lab lch oklab oklch color color-mix matrix3d rotate3d perspective
         linear-gradient radial-gradient conic-gradient
         """);
 
     // These properties are ignored, which matters unless they have a neutral value.
     private static readonly HashSet<string> Properties = CssText.CreateSet(
-        "rotate translate scale transform-box offset offset-path mask-image text-shadow text-transform word-spacing");
+        """
+        offset text-shadow word-spacing font-size-adjust font-feature-settings font-variation-settings font-variant-caps
+        font-variant-numeric text-decoration-style text-orientation
+        """);
 
-    private static readonly HashSet<string> NeutralValues = CssText.CreateSet("none normal 0 0px inherit view-box");
+    private static readonly HashSet<string> Hiding = CssText.CreateSet("display:none visibility:hidden opacity:0");
+
+    private static readonly HashSet<string> NeutralValues =
+        CssText.CreateSet("none normal auto 0 0px inherit initial view-box solid mixed ltr");
 
     private static readonly Dictionary<string, ImageWarnings> AtRules = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -42,12 +45,27 @@ internal static partial class SvgFeatures
         ["scope"] = ImageWarnings.SvgCss,
     };
 
-    // Rules for these conditions do not apply in a browser with default settings either.
-    private static readonly string[] InactiveMedia = ["dark", "print", "reduce", "forced-colors"];
-
     private static readonly HashSet<string> DefaultOrigins = ["0", "0 0", "0px 0px", "0% 0%", "top left", "left top"];
 
-    public static ImageWarnings FindUnsupported(SvgElement root) => Combine(root.Flatten().Select(element =>
+    private readonly HashSet<string> _used = [];
+
+    /// <summary>Whether a rule that librsvg ignores would hide elements.</summary>
+    public bool HasIgnoredHidingRule { get; private set; }
+
+    /// <summary>
+    /// Returns whether <see cref="FindUnsupported"/> has seen one of some properties with a value that may need
+    /// rewriting. Most drawings can thus skip the cascade.
+    /// </summary>
+    public bool Uses(params ReadOnlySpan<string> properties)
+    {
+        foreach (var property in properties)
+        {
+            if (_used.Contains(property)) return true;
+        }
+        return false;
+    }
+
+    public ImageWarnings FindUnsupported(SvgElement root) => Combine(root.Flatten().Select(element =>
         GetElementWarning(element)
         | Combine(element.Attributes.Select(each => CheckAttribute(element, each.Key, each.Value)))
         | (element.Name == "style" ? CheckCss(CssParser.Parse(element.Text)) : ImageWarnings.None)));
@@ -64,9 +82,6 @@ internal static partial class SvgFeatures
     /// <summary>Browsers skip an element that needs an extension. Adobe Illustrator stores its data in one.</summary>
     public static bool IsDrawnByBrowsers(SvgElement element) => element.Get("requiredExtensions") is "" or Xhtml;
 
-    public static bool IsInactiveStyleSheet(SvgElement element) =>
-        element.Name == "style" && IsInactive(element.Get("media"));
-
     public static bool RefersToAnotherFile(SvgElement element) =>
         CheckReference(element, element.Reference) != ImageWarnings.None;
 
@@ -77,14 +92,15 @@ internal static partial class SvgFeatures
 
     public static bool IsTopLeft(string transformOrigin) => DefaultOrigins.Contains(transformOrigin);
 
-    private static ImageWarnings CheckAttribute(SvgElement element, string name, string value)
+    private ImageWarnings CheckAttribute(SvgElement element, string name, string value)
     {
-        if (name == "pathLength") return ImageWarnings.SvgPathLength;
         if (name == "style") return CheckCss(CssParser.Parse(value));
         if (IsEventHandler(name)) return ImageWarnings.SvgScript;
         if (SvgElement.ReferenceAttributes.Contains(name)) return CheckReference(element, value.Trim());
         if (element.Name is "text" or "tspan" && PositionsCharacters(name, value)) return ImageWarnings.SvgTextPosition;
-        return SvgAllowlist.ValueAttributes.Contains(name) ? CheckDeclaration(new(name, value)) : ImageWarnings.None;
+        // The attributes transform, rotate, scale and offset need no rewriting, unlike the properties.
+        if (name is "transform" or "rotate" or "scale" or "offset") return ImageWarnings.None;
+        return SvgAllowlist.ValueAttributes.Contains(name) ? CheckProperty(new(name, value)) : ImageWarnings.None;
     }
 
     // A link does not affect the drawing.
@@ -95,64 +111,56 @@ internal static partial class SvgFeatures
         return isEmbeddedImage ? ImageWarnings.None : ImageWarnings.SvgExternalReference;
     }
 
-    private static bool PositionsCharacters(string name, string value) => name switch
-    {
-        "x" or "y" or "dx" or "dy" => value.AsSpan().Trim().ContainsAny(' ', ','),
-        "rotate" => value != "0",
-        _ => name == "textLength",
-    };
+    private static bool PositionsCharacters(string name, string value) =>
+        name == "textLength" || (name == "rotate" && value != "0");
 
-    private static ImageWarnings CheckCss(List<CssItem> items) =>
+    private ImageWarnings CheckCss(List<CssItem> items) =>
         Combine(CssDeclaration.From(items).Select(CheckProperty)) | Combine(items.Select(CheckRule));
 
-    private static ImageWarnings CheckRule(CssItem item)
+    private ImageWarnings CheckRule(CssItem item)
     {
         if (item.IsStyleRule) return CheckStyleRule(item);
         if (item.Text[0] != '@') return ImageWarnings.None;
-        var name = CssText.FindAtRules(item.Text).First();
-        return name == "media" && IsInactive(item.Text) ? ImageWarnings.None : AtRules.GetValueOrDefault(name);
+        return AtRules.GetValueOrDefault(CssText.FindAtRules(item.Text).First());
     }
 
-    private static ImageWarnings CheckStyleRule(CssItem rule)
+    private ImageWarnings CheckStyleRule(CssItem rule)
     {
-        var isUnsupported = rule.Block!.Exists(item => item.IsStyleRule) || UnsupportedSelector().IsMatch(rule.Text);
-        return CheckCss(rule.Block) | (isUnsupported ? ImageWarnings.SvgCss : ImageWarnings.None);
+        var ignored = rule.Block!.Where(item => item.IsStyleRule).ToList();
+        if (UnsupportedSelector().IsMatch(rule.Text)) ignored.Add(rule);
+        HasIgnoredHidingRule |= !SvgSelector.NeedsState(rule.Text) && ignored.Exists(Hides);
+        return CheckCss(rule.Block!) | (ignored.Count > 0 ? ImageWarnings.SvgCss : ImageWarnings.None);
     }
 
-    private static bool IsInactive(string media) => !media.Contains(',', StringComparison.Ordinal)
-        && InactiveMedia.Any(word => media.Contains(word, StringComparison.OrdinalIgnoreCase));
+    private static bool Hides(CssItem rule) => !SvgSelector.NeedsState(rule.Text)
+        && CssDeclaration.From(rule.Block!).Any(each => Hiding.Contains($"{each.Name}:{each.Value}"));
 
-    // Some of these names are also attributes, which have another meaning and are supported.
-    private static ImageWarnings CheckProperty(CssDeclaration declaration)
-    {
-        var (name, value, _) = declaration;
-        var isUnsupported = name switch
-        {
-            "mix-blend-mode" => value == PlusLighter,
-            "display" => value == "contents",
-            "transform" => value.Contains('%', StringComparison.Ordinal),
-            "clip-path" => value.StartsWith("path(", StringComparison.Ordinal),
-            _ => Properties.Contains(name) && !NeutralValues.Contains(value),
-        };
-        return CheckDeclaration(declaration) | (isUnsupported ? ImageWarnings.SvgCss : ImageWarnings.None);
-    }
-
-    private static ImageWarnings CheckDeclaration(CssDeclaration declaration)
+    private ImageWarnings CheckProperty(CssDeclaration declaration)
     {
         var (name, value, _) = declaration;
         // A variable is checked where its value has been substituted.
         if (declaration.IsVariable) return ImageWarnings.None;
+        if (IsIgnoredValue(name, value)) return ImageWarnings.SvgCss;
+        if (NeutralValues.Contains(value)) return ImageWarnings.None;
+        if (name is not ("clip-path" or "mask") || !PlainReference().IsMatch(value)) _used.Add(name);
         if (CssText.HasExternalReference(value)) return ImageWarnings.SvgExternalReference;
-        var isUnsupported = (name == "transform-origin" && !IsTopLeft(value))
+        var isUnsupported = Properties.Contains(name)
             || HasUnsupportedFunction(value) || ViewportLength().IsMatch(value);
         return isUnsupported ? ImageWarnings.SvgCss : ImageWarnings.None;
     }
+
+    private static bool IsIgnoredValue(string name, string value) => (name, value)
+        is ("mix-blend-mode", CssAliases.PlusLighter) or ("color-interpolation", "linearRGB")
+        or ("font-kerning", "none");
 
     private static ImageWarnings Combine(IEnumerable<ImageWarnings> warnings) =>
         warnings.Aggregate(ImageWarnings.None, (all, each) => all | each);
 
     [GeneratedRegex(@":(?:is|where|has)\(")]
     private static partial Regex UnsupportedSelector();
+
+    [GeneratedRegex(@"^url\(.?#[^)]*\)$")]
+    private static partial Regex PlainReference();
 
     [GeneratedRegex("^[0-9.]+v(?:w|h|min|max)$")]
     private static partial Regex ViewportLength();

@@ -43,7 +43,8 @@ internal static class SvgFrame
         foreach (var name in ((string[])["x", "y"]).Where(root.Attributes.ContainsKey)) root.Attributes[name] = "0";
         SetSize(root, size);
         // librsvg would otherwise prefer a size from a style sheet.
-        Override(root, new("width", root.Get("width")), new("height", root.Get("height")));
+        root.Override("width", root.Get("width"));
+        root.Override("height", root.Get("height"));
         return frame;
     }
 
@@ -76,10 +77,8 @@ internal static class SvgFrame
         // librsvg would prefer the attribute to the property.
         if (transforms.Count > 0) transformed.AddStyle(transforms);
         else transformed.Attributes["transform"] = attribute!;
-        Override(root, new("transform", "none"), new("overflow", "hidden"));
+        root.Override("transform", "none");
+        root.Override("overflow", "hidden");
         return transformed.Append("g", ("transform", Invariant($"translate({-x} {-y})")));
     }
-
-    private static void Override(SvgElement root, params CssDeclaration[] declarations) =>
-        root.AddStyle(declarations.Select(each => each with { IsImportant = true }));
 }

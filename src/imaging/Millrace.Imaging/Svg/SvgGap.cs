@@ -1,8 +1,9 @@
 namespace Millrace.Imaging.Svg;
 
-/// <summary>An element that a browser draws and librsvg does not.</summary>
+/// <summary>An element that a browser draws and librsvg does not, or not with the same meaning.</summary>
 /// <param name="Reason">A message that names the feature and says what to do.</param>
-public sealed record SvgGap(SvgElement Element, string Reason)
+/// <param name="IsDrawn">Whether librsvg draws the element wrongly instead of leaving it out.</param>
+public sealed record SvgGap(SvgElement Element, string Reason, bool IsDrawn = false)
 {
     public const string Html =
         "The SVG has HTML in a foreignObject element, without a fallback. Export the labels as SVG text.";
@@ -21,6 +22,31 @@ public sealed record SvgGap(SvgElement Element, string Reason)
 
     public const string Blank =
         "The SVG is blank without its animation or its unsupported CSS. Use attributes with plain values.";
+
+    public const string Size =
+        "The SVG computes the size of a shape with calc() or a similar function. Use a plain length.";
+
+    public const string Transform =
+        "The SVG has a transform that cannot be computed, such as matrix3d(), calc(), offset-path, or transform-box on "
+        + "text or a use element. Use the attribute transform.";
+
+    public const string Clip =
+        "The SVG has a clip-path whose shape cannot be computed, such as xywh() or lengths in pixels on text. Use a "
+        + "clipPath element.";
+
+    public const string Mask =
+        "The SVG has a CSS mask with a gradient, an image or several layers. Use a mask element.";
+
+    public const string Selector =
+        "The SVG hides content with an unsupported selector, such as :is() or a nested rule. Use a class.";
+
+    public const string Label =
+        "The SVG has an HTML label, such as a table or a numbered list, whose fallback is shortened or simplified. "
+        + "Export the labels as SVG text.";
+
+    public const string Direction =
+        "The SVG has spans of right-to-left and left-to-right words, whose order would change. Set the attribute "
+        + "direction, or convert the text to outlines.";
 
     public const string Color =
         "The SVG has a color function without a fallback, such as oklch() or color-mix(). Use rgb() or a hex color.";

@@ -5,7 +5,9 @@ namespace Millrace.Imaging.Svg;
 /// <summary>Finds the elements whose content librsvg would leave out.</summary>
 internal static class SvgGaps
 {
-    private static readonly string[] Paints = ["fill", "stroke", "stop-color"];
+    public static readonly string[] Sizes = ["width", "height", "r"];
+
+    private static readonly string[] Computed = ["fill", "stroke", "stop-color", .. Sizes];
 
     public static IEnumerable<SvgGap> FindUnsupported(List<SvgElement> elements) =>
         from element in elements
@@ -13,18 +15,21 @@ internal static class SvgGaps
         where reason is not null
         select new SvgGap(element, reason);
 
-    /// <summary>Returns the elements that have a paint for which no declared value is supported.</summary>
+    /// <summary>Returns the elements that have a paint or a size for which no declared value is supported.</summary>
     public static List<SvgGap> FindUnpainted(List<SvgElement> elements, List<CssItem> rules, ref long budget)
     {
-        var cascade = new SvgCascade(rules, each => Paints.Contains(each.Name), ref budget);
+        var cascade = new SvgCascade(rules, each => Computed.Contains(each.Name), ref budget);
         List<SvgGap> gaps = [];
         foreach (var element in elements)
         {
-            var attributes = Paints.Where(element.Attributes.ContainsKey)
+            var attributes = Computed.Where(element.Attributes.ContainsKey)
                 .Select(name => new CssDeclaration(name, element.Get(name)));
-            var paints = cascade.Find(element, ref budget).Concat(attributes).GroupBy(each => each.Name);
-            if (paints.Any(values => values.All(each => SvgFeatures.HasUnsupportedFunction(each.Value))))
-                gaps.Add(new(element, SvgGap.Color));
+            var unsupported = cascade.Find(element, ref budget).Concat(attributes).GroupBy(each => each.Name)
+                .Where(values => values.All(each => SvgFeatures.HasUnsupportedFunction(each.Value)))
+                .Select(values => values.Key).ToList();
+            if (unsupported.Except(Sizes).Any()) gaps.Add(new(element, SvgGap.Color));
+            if (element.Name is "rect" or "circle" && unsupported.Intersect(Sizes).Any())
+                gaps.Add(new(element, SvgGap.Size));
         }
         return gaps;
     }

@@ -10,7 +10,7 @@ namespace Millrace.Imaging.Svg;
 /// Rewrites an SVG so that librsvg draws it like a browser, and records what will still differ. One instance rewrites a
 /// file and the SVG images embedded in it, which share the limit on CSS.
 /// </summary>
-public sealed partial class SvgNormalizer
+public sealed partial class SvgNormalizer(ISvgFonts fonts)
 {
     // Roughly the number of characters that applying style sheets and variables may compare or produce.
     private const long CssBudget = 20_000_000;
@@ -25,25 +25,57 @@ public sealed partial class SvgNormalizer
     {
         var (root, size) = (document.Root, document.Size);
         var elements = root.Flatten();
-        foreach (var sheet in elements.Where(SvgFeatures.IsInactiveStyleSheet)) sheet.Children.Clear();
+        foreach (var sheet in elements.Where(each => each.Name == "style")) SvgConditions.Apply(sheet, size);
         _warnings = SvgVariables.Apply(root, ref _budget) ? ImageWarnings.None : ImageWarnings.SvgCssVariable;
-        _warnings |= SvgFeatures.FindUnsupported(root);
+        var features = new SvgFeatures();
+        _warnings |= features.FindUnsupported(root);
 
         var rules = SvgCascade.FindRules(elements);
         var style = new SvgCascade(rules, each => SvgFrame.Uses(each.Name) || each.Name == "font-size", ref _budget)
             .Find(root, ref _budget);
         _rootFontSize = SvgSize.ParseLength(
             style.FindLast(each => each.Name == "font-size").Value ?? root.Get("font-size")) ?? SvgFrame.FontSize;
-        var baselines = new SvgCascade(rules, each => each.Name == Baseline, ref _budget);
-        foreach (var text in elements.Where(each => each.Name is "text" or "tspan")) ApplyBaseline(text, baselines);
-        if (!baselines.IsExact) _warnings |= ImageWarnings.SvgCss;
 
         SvgPolyfills.ApplySymbolSizes(elements);
         FindGaps(document, elements, rules);
 
-        elements.ForEach(Rewrite);
+        var styles = new SvgStyles(rules, size, _budget);
+        RewriteShapes(document, elements, features, styles);
+        RewriteText(document, elements, features, styles);
+        if (styles.Budget < 0 && _budget >= 0) _warnings |= ImageWarnings.SvgCss;
+        _budget = styles.Budget;
+
+        root.Flatten().ForEach(Rewrite);
         document.Root = SvgFrame.Create(root, size, [.. Rewrite(style)]);
+        if (document.Definitions is { } definitions)
+        {
+            definitions.Flatten().ForEach(Rewrite);
+            document.Root.Children.Add(definitions);
+        }
         document.Warnings |= _warnings;
+    }
+
+    private void RewriteShapes(SvgDocument document, List<SvgElement> elements, SvgFeatures features, SvgStyles styles)
+    {
+        bool IsInexact(string property) => features.Uses(property) && !styles.IsExact(property);
+        if (features.Uses(SvgTransforms.Properties)) new SvgTransforms(document, styles).Apply(elements);
+        if (features.Uses(SvgClipping.Properties)) new SvgClipping(document, styles).Apply(elements);
+        if (SvgTransforms.Properties.Append("text-transform").Any(IsInexact)) _warnings |= ImageWarnings.SvgCss;
+        if (features.HasIgnoredHidingRule || SvgClipping.Properties.Any(IsInexact))
+            document.AddWrong(document.Root, SvgGap.Selector);
+        foreach (var shape in elements.Where(each => each.Attributes.ContainsKey("pathLength")))
+        {
+            if (!SvgPolyfills.TryApplyPathLength(shape, styles)) _warnings |= ImageWarnings.SvgPathLength;
+        }
+    }
+
+    private void RewriteText(SvgDocument document, List<SvgElement> elements, SvgFeatures features, SvgStyles styles)
+    {
+        foreach (var text in elements.Where(each => each.Name is "text" or "tspan")) ApplyBaseline(text, styles);
+        if (!styles.IsExact(Baseline)) _warnings |= ImageWarnings.SvgCss;
+        var labels = new DrawioLabels(document, styles, fonts);
+        elements.ForEach(labels.Apply);
+        new SvgText(document, styles, features, fonts).Apply(document.Root.Flatten());
     }
 
     private void FindGaps(SvgDocument document, List<SvgElement> elements, List<CssItem> rules)
@@ -56,10 +88,10 @@ public sealed partial class SvgNormalizer
     }
 
     // librsvg supports only dominant-baseline, which has the same effect on a single run of text.
-    private void ApplyBaseline(SvgElement text, SvgCascade cascade)
+    private static void ApplyBaseline(SvgElement text, SvgStyles styles)
     {
-        var value = cascade.Find(text, ref _budget).LastOrDefault().Value ?? text.Get(Baseline);
-        if (value is "" or "auto" or "baseline" or "inherit") return;
+        var value = styles.Find(text, Baseline);
+        if (value is null or "auto" or "baseline") return;
         text.AddStyle([new("dominant-baseline", value is "before-edge" or "after-edge" ? "text-" + value : value)]);
     }
 
@@ -90,7 +122,7 @@ public sealed partial class SvgNormalizer
         "href" or "xlink:href" when value.AsSpan().TrimStart().StartsWith('#') => Uri.UnescapeDataString(value.Trim()),
         // librsvg would load other references without the limits on embedded images. Browsers ignore them.
         "href" or "xlink:href" => element.IsImage && DataUrl.Matches(value) ? value : null,
-        _ => SvgAllowlist.IsText(name) ? value : RewriteValue(value),
+        _ => SvgAllowlist.IsText(name) ? value : RewriteValue(CssAliases.Resolve(new(name, value)).Value),
     };
 
     private string RewriteRule(CssItem rule)
@@ -105,10 +137,9 @@ public sealed partial class SvgNormalizer
     private string RewriteBlock(List<CssItem> block) => string.Join(';', Rewrite(CssDeclaration.From(block)));
 
     private IEnumerable<CssDeclaration> Rewrite(IEnumerable<CssDeclaration> declarations) =>
-        from declaration in declarations
+        from declaration in declarations.Select(CssAliases.Resolve)
         where declaration.Name.All(CssText.IsNameCharacter)
-        // Of the blend modes that librsvg has, screen is closest to an addition.
-        let value = declaration.Value == SvgFeatures.PlusLighter ? "screen" : RewriteValue(declaration.Value)
+        let value = RewriteValue(declaration.Value)
         where value is not null
         select declaration with { Value = value };
 

@@ -27,14 +27,19 @@ public sealed class SvgPlaceholders
     /// <summary>The distinct reasons of the gaps.</summary>
     public List<string> Reasons { get; }
 
-    /// <summary>Returns the document with the shapes for one reason in a color.</summary>
-    public byte[] Paint(string reason, string color)
+    /// <summary>Returns the document with the shapes for one reason in one of two states.</summary>
+    public byte[] Paint(string reason, bool isWhite)
     {
-        var css = new StringBuilder($"[{GetMark(reason)}]{{");
+        var (marked, color) = ($"[{GetMark(reason)}]", isWhite ? "#fff" : "#000");
+        var css = new StringBuilder(marked).Append('{');
         foreach (var property in (string[])["fill", "stroke", "stop-color", "flood-color"])
             css.Append(property).Append(':').Append(color).Append("!important;");
+        css.Append('}');
+        // An element that is drawn can contain images and other colors, so it is hidden instead.
+        var isDrawn = _document.Gaps.Exists(gap => gap.IsDrawn && gap.Reason == reason);
+        if (isWhite && isDrawn) css.Append(marked).Append(',').Append(marked).Append(" *{visibility:hidden!important}");
         _style.Children.Clear();
-        _style.Children.Add(css.Append('}').ToString());
+        _style.Children.Add(css.ToString());
         return _document.ToBytes();
     }
 
@@ -43,13 +48,22 @@ public sealed class SvgPlaceholders
     private SvgElement Replace(SvgGap gap)
     {
         var element = gap.Element;
-        if (gap.Reason == SvgGap.Color) return element;
+        // The wrong transform may have moved the element off the page.
+        if (gap.Reason == SvgGap.Transform) element.Override("transform", element.Attributes["transform"] = "scale(1)");
+        if (gap.IsDrawn || gap.Reason == SvgGap.Color) return element;
+        if (gap.Reason == SvgGap.Size) return Enlarge(element);
         if (gap.Reason == SvgGap.TextPath) return ReplaceText(element);
         element.Name = element.Name == "feImage" ? "feFlood" : "rect";
         element.Attributes.Remove("requiredExtensions");
         element.Attributes.TryAdd("width", "100%");
         element.Attributes.TryAdd("height", "100%");
         return element;
+    }
+
+    private static SvgElement Enlarge(SvgElement shape)
+    {
+        foreach (var size in SvgGaps.Sizes) shape.Override(size, "50%");
+        return shape;
     }
 
     // A line as thick as the text follows the text's path.

@@ -23,7 +23,7 @@ internal static partial class SvgPolyfills
         return [.. paths.Where(path => path.Get("d") == "").Select(path => new SvgGap(path, SvgGap.PathData))];
     }
 
-    /// <summary>Gives each <c>use</c> element without a size the size of its symbol.</summary>
+    /// <summary>Gives each symbol the size that it has in a browser.</summary>
     public static void ApplySymbolSizes(List<SvgElement> elements)
     {
         var symbols = elements.Where(each => each.Name == "symbol").ToLookup(each => "#" + each.Get("id"));
@@ -32,7 +32,37 @@ internal static partial class SvgPolyfills
             if (symbols[use.Reference].FirstOrDefault() is not { } symbol) continue;
             foreach (var side in ((string[])["width", "height"]).Where(symbol.Attributes.ContainsKey))
                 use.Attributes.TryAdd(side, symbol.Get(side));
+            var hasSize = use.Attributes.ContainsKey("width") && use.Attributes.ContainsKey("height");
+            if (hasSize && !symbol.Attributes.ContainsKey("viewBox")) AddViewport(use);
         }
+    }
+
+    // librsvg resolves the percentages in a symbol without a viewBox against the viewport outside the use element.
+    private static void AddViewport(SvgElement use)
+    {
+        var viewport = use.Append("svg");
+        viewport.Override("overflow", "visible");
+        viewport.Append("use", ("href", use.Reference), ("width", "100%"), ("height", "100%"));
+        foreach (var name in (string[])["x", "y", "width", "height"])
+        {
+            if (use.Attributes.Remove(name, out var value)) viewport.Attributes[name] = value;
+        }
+        use.Name = "g";
+    }
+
+    /// <summary>Converts dashes that refer to the attribute <c>pathLength</c> to user units.</summary>
+    /// <returns>False if that is impossible.</returns>
+    public static bool TryApplyPathLength(SvgElement shape, SvgStyles styles)
+    {
+        if (styles.Inherit(shape, "stroke-dasharray") is not { } dashes || dashes == "none") return true;
+        var factor = new SvgGeometry(styles).Trace(shape)?.Length / styles.GetLength(shape, shape.Get("pathLength"), 0);
+        string Scale(string lengths) => string.Join(' ', CssText.SplitWords(lengths).Select(
+            length => FormattableString.Invariant($"{styles.GetLength(shape, length, float.NaN) * factor}")));
+        var (array, offset) = (Scale(dashes), Scale(styles.Inherit(shape, "stroke-dashoffset") ?? "0"));
+        if (!float.IsFinite(factor ?? float.NaN) || (array + offset).Contains('N')) return false;
+        shape.Override("stroke-dasharray", array);
+        shape.Override("stroke-dashoffset", offset);
+        return true;
     }
 
     private static bool MayHavePathData(SvgElement element) =>

@@ -160,7 +160,11 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
         // Attributes are counted even if they are skipped, because a document type can add defaults to every element.
         _characters += xml.AttributeCount;
         _elements += xml.LocalName == "text" ? ElementsPerText : 1;
-        if (parent is null || (xml.NamespaceURI != SvgNamespace && xml.NamespaceURI != rootNamespace)) return null;
+        if (parent is null || (xml.NamespaceURI != SvgNamespace && xml.NamespaceURI != rootNamespace))
+        {
+            _characters += ForeignContent.GetStyle(xml).Length;
+            return null;
+        }
         var element = ReadElement(xml, parent);
         parent.Children.Add(element);
         return element;

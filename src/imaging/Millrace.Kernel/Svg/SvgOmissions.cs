@@ -29,8 +29,8 @@ internal static class SvgOmissions
         var placeholders = new SvgPlaceholders(document);
         return placeholders.Reasons.Find(reason =>
         {
-            var black = Render(placeholders.Paint(reason, "#000"), bounds);
-            var white = Render(placeholders.Paint(reason, "#fff"), bounds);
+            var black = Render(placeholders.Paint(reason, isWhite: false), bounds);
+            var white = Render(placeholders.Paint(reason, isWhite: true), bounds);
             return !black.AsSpan().SequenceEqual(white);
         });
     }

@@ -27,7 +27,7 @@ internal sealed class SvgPreparer
 
     private readonly ImageLimits _limits;
     private readonly SvgReader _reader;
-    private readonly SvgNormalizer _normalizer = new();
+    private readonly SvgNormalizer _normalizer = new(new SvgFonts());
     private readonly Predicate<string> _matters;
     private ImageWarnings _warnings;
     private long _pixels;

@@ -9,6 +9,8 @@ internal sealed record CssItem(string Text, List<CssItem>? Block = null)
 {
     /// <summary>Whether the item is a list of selectors with a block.</summary>
     public bool IsStyleRule => Block is not null && Text[0] != '@';
+
+    public override string ToString() => Block is null ? Text + ";" : $"{Text}{{{string.Concat(Block)}}}";
 }
 
 /// <summary>

@@ -59,6 +59,10 @@ internal static class CssText
         yield return text[start..];
     }
 
+    /// <summary>Splits a list at white space and commas.</summary>
+    public static string[] SplitWords(string text) =>
+        text.Split([.. Whitespace, ','], StringSplitOptions.RemoveEmptyEntries);
+
     /// <summary>Returns whether the text imports a style sheet or has a URL that points outside the document.</summary>
     public static bool HasExternalReference(string text) =>
         text.StartsWith("@import", StringComparison.OrdinalIgnoreCase)
