@@ -11,9 +11,10 @@ from xml.etree import ElementTree
 
 HERE = Path(__file__).resolve().parent
 TEXT_DIRECTORIES = (HERE / "texts", Path("/usr/share/common-licenses"))
-SYSTEM_TEXT_NAMES = {"LGPL-3.0-or-later": ["LGPL-3", "GPL-3"]}
+SYSTEM_TEXT_NAMES = {"LGPL-3.0-or-later": ["LGPL-3", "GPL-3"], "blessing": ["sqlite"]}
 # These packages link to their license instead of naming it.
-UNDECLARED_LICENSES = {"K4os.Compression.LZ4": "MIT", "System.Security.Cryptography.ProtectedData": "MIT"}
+UNDECLARED_LICENSES = {
+    "K4os.Compression.LZ4": "MIT", "SQLite": "blessing", "System.Security.Cryptography.ProtectedData": "MIT"}
 RUNTIME_PREFIX = "runtimepack."
 
 
