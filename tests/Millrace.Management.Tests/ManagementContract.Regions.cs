@@ -9,6 +9,29 @@ namespace Millrace.Management.Tests;
 public abstract partial class ManagementContract
 {
     [Fact]
+    public async Task StoreIdentity_IsRecordedOnceForEachRegion_UntilItIsAccepted()
+    {
+        var app = await OpenWithPlanAsync(Time);
+        var stores = app.StoreIdentities;
+        AssertRejected(ManagementErrorCode.NotFound, await stores.AcceptAsync(TestApp.Actor, "eu", Cancel));
+        AssertRejected(
+            ManagementErrorCode.Invalid, await stores.OfferAsync(TestApp.Actor, "eu", "other", "a1", Cancel));
+
+        string[] recorded = [await OfferAsync("eu", "a1"), await OfferAsync("eu", "b2"), await OfferAsync("us", "c3")];
+        AssertSuccess(await stores.AcceptAsync(TestApp.Actor, "eu", Cancel));
+
+        Assert.Equal(["a1", "a1", "c3"], recorded);
+        Assert.Equal(("b2", "c3"), (await OfferAsync("eu", "b2"), await OfferAsync("us", "d4")));
+        await AssertConsistentAsync(app);
+
+        async Task<string> OfferAsync(string region, string id)
+        {
+            AssertSuccess(await stores.OfferAsync(TestApp.Actor, region, StoreKinds.Objects, id, Cancel));
+            return (await stores.ReadAsync(region, Cancel))[StoreKinds.Objects];
+        }
+    }
+
+    [Fact]
     public async Task Regions_AfterARemoval_RemainListedForBillingButNotInTheFeed()
     {
         var app = await OpenAsync();

@@ -37,6 +37,8 @@ public sealed class TestApp : IAsyncDisposable
 
     public RegionRepository Regions => _services.GetRequiredService<RegionRepository>();
 
+    public StoreIdentityRepository StoreIdentities => _services.GetRequiredService<StoreIdentityRepository>();
+
     public ExtrasRepository Extras => _services.GetRequiredService<ExtrasRepository>();
 
     public AuditReader Audit => _services.GetRequiredService<AuditReader>();

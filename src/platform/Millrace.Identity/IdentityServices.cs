@@ -60,6 +60,7 @@ public static class IdentityServices
         // Each instance has its own connections, so purges and reports never hold up the replication of keys.
         services.AddSingleton<IPurgeFeed, HttpIdentityFeed>();
         services.AddSingleton<IOriginalsFeed, HttpIdentityFeed>();
+        services.AddSingleton<IStoreFeed, HttpIdentityFeed>();
         services.AddSingleton<IStatusReceiver, HttpIdentityFeed>();
         return services;
     }

@@ -39,6 +39,7 @@ public static class ManagementServices
         services.AddSingleton(
             provider => new KeyRepository(GetChangeLog(provider), GetDatabase(provider), GetOptions(provider)));
         services.AddSingleton(provider => new RegionRepository(GetChangeLog(provider), GetDatabase(provider)));
+        services.AddSingleton(provider => new StoreIdentityRepository(GetChangeLog(provider), GetDatabase(provider)));
         services.AddSingleton(provider => new TenantNames(GetDatabase(provider)));
         services.AddSingleton(provider => new AuditReader(GetDatabase(provider)));
         services.AddSingleton(provider => new PlanHistoryReader(GetDatabase(provider)));

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using Millrace.Billing.Regions;
 using Millrace.Configuration;
+using Millrace.Core.Objects;
 using Millrace.Ledger;
 using Millrace.Ledger.Dynamo;
 using Millrace.Management;
@@ -20,8 +21,9 @@ namespace Millrace.Hosting.Bills;
 /// name. Credentials come from this process's settings and environment. Thread-safe.
 /// </summary>
 internal sealed class RegionConnections(
-    RegionRepository records, IOptions<RegionAccessOptions> access, IConfiguration configuration,
-    StorageMetrics storageMetrics, LedgerMetrics ledgerMetrics, TimeProvider time) : IBillingRegions, IDisposable
+    RegionRepository records, StoreIdentityRepository ids, IOptions<RegionAccessOptions> access,
+    IConfiguration configuration, StorageMetrics storageMetrics, LedgerMetrics ledgerMetrics, TimeProvider time)
+    : IBillingRegions, IDisposable
 {
     public const string DatabaseFileSetting = "Management:Store:File";
     public const string PostgresSetting = "Management:Store:Postgres";
@@ -46,7 +48,7 @@ internal sealed class RegionConnections(
         return true;
     }
 
-    /// <summary>Registers <see cref="IBillingRegions"/>. Requires <see cref="RegionRepository"/>.</summary>
+    /// <summary>Registers <see cref="IBillingRegions"/>. Requires the repositories of regions.</summary>
     public static void AddClients(IServiceCollection services)
     {
         services.AddSettings<RegionAccessOptions>().AddMetrics();
@@ -65,7 +67,7 @@ internal sealed class RegionConnections(
             lock (_lock)
             {
                 return [.. regions.Select(region => new BillingRegion(
-                    region.Name, GetStore(region), GetLedger(region), region.CreatedAt, region.RemovedAt))];
+                    region.Name, GetGuardedStore(region), GetLedger(region), region.CreatedAt, region.RemovedAt))];
             }
         }
         catch (ManagementStoreException exception)
@@ -79,6 +81,10 @@ internal sealed class RegionConnections(
         foreach (var store in _stores.Values) store.Dispose();
         foreach (var ledger in _ledgers.Values) ledger.Dispose();
     }
+
+    // The bucket of a removed region may be emptied once its usage is archived.
+    private IObjectStore GetGuardedStore(RegionRecord region) =>
+        region.RemovedAt is null ? BillingStores.Guard(GetStore(region), region.Name, ids, time) : GetStore(region);
 
     private S3ObjectStore GetStore(RegionRecord region)
     {

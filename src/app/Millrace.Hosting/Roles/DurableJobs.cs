@@ -1,8 +1,10 @@
+using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Edge.Api.Webhooks;
 using Millrace.Edge.Erasure;
 using Millrace.Edge.Jobs;
 using Millrace.Edge.Originals;
+using Millrace.Hosting.Stores;
 using Millrace.Queue.Rabbit.Members;
 using Millrace.Worker;
 
@@ -17,6 +19,7 @@ internal static class DurableJobs
         if (!TryAddStore(builder, Member.Edge)) return;
         builder.Services.AddEdgeJobs().AddEdgeWebhooks().AddEdgeOriginals().AddEdgeErasure();
         SharedOriginals.Add(builder.Services, builder.Configuration);
+        RegionStores.Guard(builder.Services, StoreKinds.Originals, Member.Edge);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
     }
 
@@ -31,16 +34,9 @@ internal static class DurableJobs
     public static bool TryAddStore(WebApplicationBuilder builder, string role)
     {
         var hasStore = ObjectStores.Add(builder);
-        if (hasStore) AddStoreIdentity(builder.Services);
-        else builder.Services.AddSingleton(StoreIdentity.CreateNone());
+        builder.Services.AddSingleton(
+            hasStore ? RegionStores.Guard(builder.Services, StoreKinds.Objects, role) : StoreIdentity.CreateNone());
         Membership.Add(builder, role);
         return hasStore;
-    }
-
-    /// <summary>Gives the store an ID, by which workers and billing recognize it under any URL.</summary>
-    public static void AddStoreIdentity(IServiceCollection services)
-    {
-        services.AddSingleton(StoreIdentity.CreateUnread());
-        services.AddHostedService<StoreIdentityRefresher>();
     }
 }

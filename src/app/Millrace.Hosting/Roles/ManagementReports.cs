@@ -70,6 +70,7 @@ internal sealed class ManagementReports(IServiceProvider management) : IAsyncDis
             && Sections.Any(section => setting.Key.StartsWith(section, StringComparison.OrdinalIgnoreCase))));
         builder.Services.AddSingleton(management.GetRequiredService<ILoggerFactory>())
             .AddSingleton(management.GetRequiredService<TimeProvider>())
+            .AddSingleton(management.GetRequiredService<StoreIdentityRepository>())
             .AddSingleton(management.GetRequiredService<RegionRepository>()).AddSettings<BillingOptions>();
         ObjectStores.Add(builder);
         SharedOriginals.Add(builder.Services, builder.Configuration);

@@ -1,6 +1,4 @@
 using Millrace.Core.Membership;
-using Millrace.Edge.Api.Requests;
-using Millrace.Edge.Http.Health;
 using Millrace.Queue.Rabbit;
 using Millrace.Queue.Rabbit.Members;
 
@@ -23,20 +21,7 @@ internal static class Membership
 
         // A process without any store is meant for conversions only.
         if (!ObjectStores.IsConfigured(builder.Configuration)) return;
-        builder.Services.AddSingleton<IReadinessCheck, MemberReadiness>();
-        builder.Services.AddSingleton<ForeignStoreCheck>(
-            provider => new MemberReadiness(provider.GetRequiredService<RegionMembership>()).HasForeignStore);
         builder.Services.AddSingleton<WorkerStoreCheck>(
             provider => () => provider.GetRequiredService<RegionMembership>().WorkerStores);
-    }
-
-    private sealed class MemberReadiness(RegionMembership membership) : IReadinessCheck
-    {
-        public string? NotReadyReason => membership.StoreMismatch;
-
-        // A mismatch that appears later is caused by other processes, and must not remove a working edge.
-        public bool IsShared => membership.HasBelonged;
-
-        public bool HasForeignStore() => membership is { StoreMismatch: not null, HasBelonged: false };
     }
 }

@@ -4,6 +4,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Membership;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Hosting.Configuration;
+using Millrace.Hosting.Stores;
 using Millrace.Identity;
 using Millrace.Identity.Following;
 using Millrace.Queue.Rabbit;
@@ -47,7 +48,7 @@ internal static class WebhooksRole
         app.MapService(ServiceDefinition.Webhooks);
         app.MapBackgroundHealth(() => app.Services.GetRequiredService<ProcessAcceptance>().NotReadyReason
             ?? GetIdentityUnreadyReason(app)
-            ?? app.Services.GetRequiredService<RegionMembership>().StoreMismatch
+            ?? app.Services.GetRequiredKeyedService<StoreWatcher>(StoreKinds.Objects).NotReadyReason
             ?? app.Services.GetRequiredService<SenderHealth>().Unready);
     }
 

@@ -1,3 +1,4 @@
+using Millrace.Core.Identity;
 using Millrace.Hosting.Roles;
 using Millrace.Primitives.Files;
 
@@ -62,6 +63,26 @@ internal static class DataBuckets
         if (GetBucket(settings, OriginalsSection) is { } originals && originals != store)
             records.Add(new(OriginalsName, originals));
         return records;
+    }
+
+    /// <summary>Lists the bucket of each of the <see cref="StoreKinds"/>. Both can be the same one.</summary>
+    public static IEnumerable<(string Kind, BucketRecord Bucket)> ListByKind(IConfiguration settings)
+    {
+        var records = List(settings);
+        foreach (var record in records)
+            yield return (record.FileName == StoreName ? StoreKinds.Objects : StoreKinds.Originals, record);
+        if (records is [{ FileName: StoreName } store] && GetBucket(settings, OriginalsSection) is not null
+            && settings[$"{OriginalsSection}:Endpoint"] == settings[$"{StoreSection}:Endpoint"])
+        {
+            yield return (StoreKinds.Originals, store);
+        }
+    }
+
+    /// <summary>Forgets the IDs of the configured buckets, so that the buckets are recorded as they are.</summary>
+    public static void ForgetIds(string data, IConfiguration settings)
+    {
+        foreach (var record in List(settings).Where(each => FindId(data, each) is not null))
+            RecordId(data, record, id: null);
     }
 
     /// <summary>Returns the ID that was recorded for a bucket, or null.</summary>

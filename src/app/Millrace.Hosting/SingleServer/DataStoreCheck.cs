@@ -49,12 +49,12 @@ internal static class DataStoreCheck
         string data, ConfigurationManager settings, CancellationToken cancellationToken)
     {
         if (!ObjectStores.UsesFiles(settings)) return;
-        var (identity, path) = (StoreIdentity.CreateUnread(), Path.Combine(data, IdName));
+        var path = Path.Combine(data, IdName);
         using var store = Open(GetOptions(data));
         try
         {
-            await identity.ReadAsync(store, NewId(), cancellationToken);
-            if (AtomicFile.Read(path) != identity.Text) WriteUnlessFull(path, identity.Text);
+            var id = await StoreIdentity.FindOrCreateAsync(store, StoreIdentity.Key, cancellationToken);
+            if (AtomicFile.Read(path) != id) WriteUnlessFull(path, id);
         }
         catch (ObjectStoreException exception) when (exception.Fault == ObjectStoreFault.Full)
         {

@@ -49,7 +49,8 @@ internal static class Server
                 ? null
                 : await EmbeddedManagement.StartAsync(arguments, folder, cancellationToken);
             var builder = Compose(arguments, folder, management);
-            if (!arguments.AcceptsStore) DataStoreCheck.Verify(arguments.Data.FullName, builder.Configuration);
+            if (arguments.AcceptsStore) DataBuckets.ForgetIds(arguments.Data.FullName, builder.Configuration);
+            else DataStoreCheck.Verify(arguments.Data.FullName, builder.Configuration);
             await DataStoreCheck.RecordAsync(arguments.Data.FullName, builder.Configuration, cancellationToken);
             return await RoleHost.RunAsync(
                 builder, app => Map(app, folder, management),
@@ -78,7 +79,6 @@ internal static class Server
         ResponseCountStore.Add(builder, ServiceDefinition.Edge, ServiceDefinition.Worker, ServiceDefinition.Webhooks);
         builder.Services.AddKernelPool();
         ObjectStores.Add(builder);
-        DurableJobs.AddStoreIdentity(builder.Services);
         SourceStores.Add(builder);
         Ledgers.AddToEdge(builder);
         builder.Services.AddSqliteQueue();
@@ -94,7 +94,7 @@ internal static class Server
         builder.Services.AddSingleton(folder.ReadId());
         SharedOriginals.Add(builder.Services, builder.Configuration);
         builder.Services.AddHostedService<HiddenOriginalsCheck>();
-        if (DataBuckets.List(builder.Configuration).Count > 0) AddBucketWatcher(builder.Services, arguments);
+        if (DataBuckets.List(builder.Configuration).Count > 0) AddBucketChecks(builder, arguments);
         builder.Services.AddWebhookSender(RandomNumberGenerator.GetInt32(int.MaxValue));
         builder.Services.AddInProcessLink(provider => provider.GetRequiredService<Func<WorkerIdentity>>()());
         builder.Services.AddEdgeInternal();
@@ -104,12 +104,14 @@ internal static class Server
         return builder;
     }
 
-    private static void AddBucketWatcher(IServiceCollection services, ServeArguments arguments)
+    private static void AddBucketChecks(WebApplicationBuilder builder, ServeArguments arguments)
     {
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<BucketWatcher>(
-            provider, new BucketCheck(arguments.Data.FullName, provider), arguments.AcceptsStore));
-        services.AddSingleton<IReadinessCheck>(provider => provider.GetRequiredService<BucketWatcher>());
-        services.AddHostedService(provider => provider.GetRequiredService<BucketWatcher>());
+        var (services, data) = (builder.Services, arguments.Data.FullName);
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HiddenOriginalsWatcher>(
+            provider, new HiddenOriginalsRule(data, provider), arguments.AcceptsStore));
+        services.AddSingleton<IReadinessCheck>(provider => provider.GetRequiredService<HiddenOriginalsWatcher>());
+        services.AddHostedService(provider => provider.GetRequiredService<HiddenOriginalsWatcher>());
+        DataStoreRecord.GuardServer(builder, data);
     }
 
     private static void AddCallers(IServiceCollection services, EmbeddedManagement? management)

@@ -36,6 +36,10 @@ internal static class RegionsCommand
         new AdminCommand(
             "remove", "Permanently removes a region and invalidates its feed credential.", $"regions/{Name}")
             .Delete($"Removed {Name}. Billing still reads its usage store."),
+        new AdminCommand(
+            "accept-store", "Lets a region continue with its buckets as they are, after one was emptied or replaced.",
+            $"regions/{Name}/store-identity")
+            .Delete($"The edges of {Name} will record their buckets as they are. Restart them, and billing."),
         new AdminCommand("overview", "Shows the health and traffic of each region.", $"overview")
             .List("region", "state", "traffic.requestsPerSecond", "traffic.p99Seconds", "reportedAt", "warnings"));
 

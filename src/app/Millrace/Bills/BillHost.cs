@@ -36,7 +36,10 @@ internal static class BillHost
         }
         SharedOriginals.Add(builder.Services, builder.Configuration);
         Ledgers.Add(builder);
-        AddPlans(builder, hasDatabase: RegionConnections.Add(builder));
+        var hasDatabase = RegionConnections.Add(builder);
+        if (arguments.Data is not null) DataStoreRecord.GuardCommand(builder, arguments.Data.FullName);
+        else if (hasDatabase) BillingStores.Guard(builder.Services);
+        AddPlans(builder, hasDatabase);
         ColdStores.Add(builder);
         builder.Services.AddBilling();
         return builder;

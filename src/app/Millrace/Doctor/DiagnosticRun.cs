@@ -101,7 +101,8 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         var checks = GetBackendChecks(services)
             .Append((MountDiagnostics.Part, token => MountDiagnostics.RunAsync(services, arguments.Data, token)));
         if (arguments.Data is { } data)
-            checks = checks.Prepend(("store", token => StoreDiagnostics.CheckBucketsAsync(new(data, services), token)));
+            checks = checks.Prepend(("store", token => StoreDiagnostics.FindHiddenAsync(new(data, services), token)));
+        checks = checks.Prepend(("store", token => StoreIdentityDiagnostics.RunAsync(services, token)));
         if (!arguments.Scans)
             checks = checks.Append((TrashDiagnostics.Part, token => TrashDiagnostics.RunAsync(services, token)));
         foreach (var (part, examine) in checks)
@@ -163,6 +164,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
         ObjectStores.Add(builder);
         SourceStores.AddBuckets(builder);
         SharedOriginals.Add(builder.Services, builder.Configuration);
+        StoreIdentityDiagnostics.Guard(builder, arguments);
         Ledgers.Add(builder);
         if (arguments.Brokers is not null)
         {

@@ -29,14 +29,13 @@ internal sealed class StoreDiagnostics(IObjectStore store, TimeProvider time)
         }
     }
 
-    /// <summary>Reports the state of a bucket that keeps a single server from starting.</summary>
-    public static async Task<IReadOnlyList<Finding>> CheckBucketsAsync(
-        BucketCheck check, CancellationToken cancellationToken)
+    /// <summary>Reports originals that a bucket hides, which keep a single server from starting.</summary>
+    public static async Task<IReadOnlyList<Finding>> FindHiddenAsync(
+        HiddenOriginalsRule rule, CancellationToken cancellationToken)
     {
         try
         {
-            var problem = await check.FindHiddenAsync(cancellationToken)
-                ?? await check.FindLostAsync(cancellationToken);
+            var problem = await rule.FindHiddenAsync(cancellationToken);
             return problem is null ? [] : [Finding.Error("store", problem)];
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -17,7 +17,8 @@ namespace Millrace.Identity.Feed;
 /// Reads the identity feed from a remote management service using <see cref="IdentityProtocol"/>. Each request goes to
 /// the URL that responded last and fails over to each of the other URLs once. Thread-safe.
 /// </summary>
-public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceiver, IOriginalsFeed, IDisposable
+public sealed class HttpIdentityFeed
+    : IIdentityFeed, IPurgeFeed, IStatusReceiver, IOriginalsFeed, IStoreFeed, IDisposable
 {
     private const int ConnectionsMax = 16;
     private const int HeaderKilobytesMax = 16;
@@ -129,6 +130,16 @@ public sealed class HttpIdentityFeed : IIdentityFeed, IPurgeFeed, IStatusReceive
     public async ValueTask<IReadOnlyList<string>> ListEdgesAsync(
         IdentityReader reader, CancellationToken cancellationToken) =>
         await GetNamesAsync(OriginalsProtocol.EdgesPath, reader, cancellationToken);
+
+    public async ValueTask<IReadOnlyDictionary<string, string>> ReadAsync(
+        IdentityReader reader, CancellationToken cancellationToken) => await GetAsync(
+            StoreProtocol.Path + IdentityProtocol.BuildQuery(reader), TimeSpan.Zero, text => StoreProtocol.Read(text),
+            cancellationToken);
+
+    public async ValueTask<IReadOnlyDictionary<string, string>> OfferAsync(
+        IdentityReader reader, string kind, string id, CancellationToken cancellationToken) => await CallAsync(
+            new(StoreProtocol.BuildOfferUrl(reader, kind, id), Body: []), TimeSpan.Zero,
+            text => StoreProtocol.Read(text), cancellationToken);
 
     public void Dispose() => _http.Dispose();
 

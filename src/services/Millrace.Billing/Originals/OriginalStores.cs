@@ -63,10 +63,11 @@ internal sealed class OriginalStores
     }
 
     // One store can have several URLs, so stores are compared by their contents. The claim remains if a lifecycle rule
-    // deletes the ID. A store that has neither is not the store of a running region.
+    // deletes the ID. A store that has neither is not the store of a running region or server.
     private static async Task<object> IdentifyAsync(IObjectStore store, CancellationToken cancellationToken) =>
         await RegionSerializer.ReadClaimAsync(store, cancellationToken)
-        ?? await StoreIdentity.FindAsync(store, cancellationToken) ?? (object)store;
+        ?? await StoreIdentity.FindAsync(store, cancellationToken)
+        ?? await StoreIdentity.FindAsync(store, StoreIdentity.BucketKey, cancellationToken) ?? (object)store;
 
     private sealed record Source(string Name, IObjectStore Store, DateTimeOffset? RemovedAt)
     {

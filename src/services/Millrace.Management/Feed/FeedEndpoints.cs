@@ -5,8 +5,10 @@ using Millrace.Core.Originals;
 using Millrace.Core.Purges;
 using Millrace.Core.Status;
 using Millrace.Management.Callers;
+using Millrace.Management.Regions;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
+using Millrace.Management.Store;
 
 namespace Millrace.Management.Feed;
 
@@ -14,8 +16,11 @@ namespace Millrace.Management.Feed;
 /// Serves the identity feed to edges and webhook senders over HTTP. See <see cref="IdentityProtocol"/>.
 /// </summary>
 internal sealed class FeedEndpoints(
-    IIdentityFeed feed, IPurgeFeed purges, IStatusReceiver status, IOriginalsFeed originals)
+    IIdentityFeed feed, IPurgeFeed purges, IStatusReceiver status, IOriginalsFeed originals,
+    StoreIdentityRepository stores)
 {
+    private const string SystemActor = "millrace";
+
     private static readonly byte[] LineEnd = [(byte)'\n'];
 
     /// <summary>Maps the feed endpoints, which require a feed credential or the cluster secret.</summary>
@@ -31,6 +36,8 @@ internal sealed class FeedEndpoints(
         Map(routes, OriginalsProtocol.EdgesPath, ListNames(originals.ListEdgesAsync));
         Map(routes, OriginalsProtocol.PurgePath, PurgeOriginalsAsync, "POST");
         Map(routes, StatusProtocol.Path, ReportAsync, "POST");
+        Map(routes, StoreProtocol.Path, GetStoresAsync);
+        Map(routes, StoreProtocol.Path, OfferStoreAsync, "POST");
     }
 
     private static void Map(
@@ -89,6 +96,22 @@ internal sealed class FeedEndpoints(
         }
         var releases = await status.ReportAsync(reader, report.Value, context.RequestAborted);
         await WriteAsync(context, StatusProtocol.WriteReleases(releases));
+    }
+
+    private async Task GetStoresAsync(HttpContext context, IdentityReader reader)
+    {
+        var ids = await stores.ReadAsync(reader.Region ?? RegionNames.Default, context.RequestAborted);
+        await WriteAsync(context, StoreProtocol.Write(ids));
+    }
+
+    private async Task OfferStoreAsync(HttpContext context, IdentityReader reader)
+    {
+        var query = context.Request.Query;
+        var offered = await stores.OfferAsync(
+            SystemActor, reader.Region ?? RegionNames.Default, query[StoreProtocol.Kind].ToString(),
+            query[StoreProtocol.Id].ToString(), context.RequestAborted);
+        if (offered.Error is { } error) await RejectAsync(context, error.Message);
+        else await GetStoresAsync(context, reader);
     }
 
     private async Task IsErasedAsync(HttpContext context, IdentityReader reader)
@@ -161,7 +184,8 @@ internal sealed class FeedEndpoints(
         {
             await tell(context, reader with { Region = region });
         }
-        catch (IdentityFeedException) when (!context.Response.HasStarted)
+        catch (Exception exception)
+            when (exception is IdentityFeedException or ManagementStoreException && !context.Response.HasStarted)
         {
             await ProblemWriter.WriteAsync(
                 context,

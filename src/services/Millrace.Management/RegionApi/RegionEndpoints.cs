@@ -15,7 +15,8 @@ namespace Millrace.Management.RegionApi;
 /// The region endpoints under <c>/admin/v1/regions</c>. Changes require the owner role, because a feed credential
 /// grants access to tenants' secrets.
 /// </summary>
-internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegistry readers, DatabaseConnector database)
+internal sealed class RegionEndpoints(
+    RegionRepository regions, StoreIdentityRepository stores, FeedReaderRegistry readers, DatabaseConnector database)
 {
     private const string Prefix = "/admin/v1/regions";
     private const string OverlapParameter = "overlapSeconds";
@@ -49,6 +50,13 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
             Parameters = [VersionTag.IfMatch],
             Problems = [ProblemKinds.ResourceNotFound],
         }, PutAsync);
+        map.Delete("/{name}/store-identity", Owner, new("acceptRegionStore", "Accept a region's buckets as they are")
+        {
+            Description = "Forgets the recorded IDs of the region's buckets. Its edges then record the buckets that "
+                + "they have, even if those were emptied. After a restart, they report the missing data as not found.",
+            Responses = [Response.NoContent],
+            Problems = [ProblemKinds.ResourceNotFound],
+        }, AcceptStoreAsync);
         MapCredentialChanges(map);
     }
 
@@ -132,6 +140,12 @@ internal sealed class RegionEndpoints(RegionRepository regions, FeedReaderRegist
     private async Task<ApiResponse> RemoveAsync(ApiRequest call)
     {
         var outcome = await regions.RemoveAsync(call.Caller.Actor, call.GetRouteValue("name"), call.RequestAborted);
+        return outcome.Error is { } error ? ManagementErrors.ToProblem(error) : ApiResponse.NoContent;
+    }
+
+    private async Task<ApiResponse> AcceptStoreAsync(ApiRequest call)
+    {
+        var outcome = await stores.AcceptAsync(call.Caller.Actor, call.GetRouteValue("name"), call.RequestAborted);
         return outcome.Error is { } error ? ManagementErrors.ToProblem(error) : ApiResponse.NoContent;
     }
 

@@ -35,6 +35,8 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
 
     public DbSet<RetiredCredentialRow> RetiredCredentials => Set<RetiredCredentialRow>();
 
+    public DbSet<StoreIdentityRow> StoreIdentities => Set<StoreIdentityRow>();
+
     public DbSet<EdgeReportRow> EdgeReports => Set<EdgeReportRow>();
 
     public DbSet<EdgeHourRow> EdgeHours => Set<EdgeHourRow>();
@@ -58,6 +60,8 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
             row.Property(each => each.Name).HasMaxLength(NameMax);
         });
         modelBuilder.Entity<RetiredCredentialRow>(row => row.ToTable("retired_credentials").HasKey(each => each.Hash));
+        modelBuilder.Entity<StoreIdentityRow>(row =>
+            row.ToTable("store_identities").HasKey(each => new { each.Region, each.Kind }));
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);
         MapPurges(modelBuilder);

@@ -24,9 +24,10 @@ internal sealed class MemberProcess(IHost host) : IAsyncDisposable
     public static async Task<MemberProcess> StartAsync(
         RabbitStore rabbit, string role, IObjectStore store, int cells = 1)
     {
-        var identity = StoreIdentity.CreateUnread();
+        var identity = new StoreIdentity(StoreIdentity.Key);
         var id = Guid.CreateVersion7(TimeProvider.System.GetUtcNow());
-        await identity.ReadAsync(store, id, CancellationToken.None);
+        await StoreIdentity.FindOrCreateAsync(store, StoreIdentity.Key, CancellationToken.None);
+        await identity.ReadAsync(store, CancellationToken.None);
         rabbit.Options = rabbit.Options with { Cells = cells };
         var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Configuration.AddInMemoryCollection(rabbit.Settings());

@@ -85,7 +85,7 @@ public sealed class RegionMembershipTests : IDisposable
     {
         var worker = await StartAsync(Member.Worker);
         await StartAsync(Member.Worker, "typo");
-        Start(Member.Edge, "typo", StoreIdentity.CreateUnread());
+        Start(Member.Edge, "typo", new StoreIdentity(StoreIdentity.Key));
         Run(seconds: 1);
         Assert.False(worker.TakesJobs);
 
@@ -128,27 +128,53 @@ public sealed class RegionMembershipTests : IDisposable
     public async Task TakesJobs_WithUnreadStoreOrWithoutStore_IsTrueOnlyForUnread()
     {
         await StartAsync(Member.Edge);
-        var unread = Start(Member.Worker, "images", StoreIdentity.CreateUnread());
+        var unread = Start(Member.Worker, "images", new StoreIdentity(StoreIdentity.Key));
         var none = Start(Member.Worker, "", StoreIdentity.CreateNone());
         Run(seconds: 5);
 
         Assert.Equal((true, false), (unread.TakesJobs, none.TakesJobs));
     }
 
-    [Fact]
-    public async Task StoreMismatch_WhenDeletedIdWasReplaced_EndsWithNextRead()
+    [Theory]
+    [InlineData("images", true)]
+    [InlineData("typo", false)]
+    public async Task StoreMismatch_WithARecordedId_FollowsTheRecordAndNotTheOlderProcesses(string bucket, bool isRight)
     {
+        RegionMembership[] older = [await StartAsync(Member.Edge, bucket), await StartAsync(Member.Worker, bucket)];
+        Run(seconds: 5);
         var identity = await ReadIdentityAsync("images");
-        Start(Member.Edge, "images", identity);
-        await _buckets["images"].DeleteAsync(StoreIdentity.Key, CancellationToken.None);
-        var worker = await StartAsync(Member.Worker);
-        Run(seconds: 5);
-        Assert.False(worker.TakesJobs);
+        identity.Record(identity.Found!);
 
-        await identity.ReadAsync(_buckets["images"], NewId(), CancellationToken.None);
+        var recorded = Start(Member.Edge, "images", identity);
         Run(seconds: 5);
 
-        Assert.True(worker.TakesJobs);
+        Assert.True(recorded.TakesJobs);
+        Assert.All(older, member => Assert.Equal(isRight, member.TakesJobs));
+    }
+
+    [Fact]
+    public async Task StoreMismatch_OfANewWorkerOnAnEmptiedBucket_LastsUntilTheIdIsRestored()
+    {
+        var (edge, worker) = (await ReadIdentityAsync("images"), new StoreIdentity(StoreIdentity.Key));
+        var (bucket, id) = (_buckets["images"], edge.Found!);
+        edge.Record(id);
+        await bucket.DeleteAsync(StoreIdentity.Key, CancellationToken.None);
+        RegionMembership[] region = [Start(Member.Edge, "images", edge), Start(Member.Worker, "images", worker)];
+        await RefreshAsync();
+        Assert.All(region, member => Assert.False(member.TakesJobs));
+
+        bucket.Set(StoreIdentity.Key, Encoding.ASCII.GetBytes(id));
+        await RefreshAsync();
+
+        Assert.All(region, member => Assert.True(member.TakesJobs));
+
+        async Task RefreshAsync()
+        {
+            Run(seconds: 5);
+            await edge.ReadAsync(bucket, CancellationToken.None);
+            await worker.ReadAsync(bucket, CancellationToken.None);
+            Run(seconds: 5);
+        }
     }
 
     [Theory]
@@ -167,7 +193,7 @@ public sealed class RegionMembershipTests : IDisposable
             Start(Member.Worker, bucket, bucket switch
             {
                 "" => StoreIdentity.CreateNone(),
-                "unread" => StoreIdentity.CreateUnread(),
+                "unread" => new StoreIdentity(StoreIdentity.Key),
                 _ => await ReadIdentityAsync(bucket),
             });
         }
@@ -175,21 +201,6 @@ public sealed class RegionMembershipTests : IDisposable
         Run(seconds: 5);
 
         Assert.Equal(expected, edge.WorkerStores);
-    }
-
-    [Fact]
-    public async Task WorkerStores_WhenTheEdgeReadsAReplacedIdFirst_StaysTheSame()
-    {
-        var identity = await ReadIdentityAsync("images");
-        var edge = Start(Member.Edge, "images", identity);
-        await StartAsync(Member.Worker);
-        await _buckets["images"].DeleteAsync(StoreIdentity.Key, CancellationToken.None);
-        await ReadIdentityAsync("images");
-
-        await identity.ReadAsync(_buckets["images"], NewId(), CancellationToken.None);
-        Run(seconds: 5);
-
-        Assert.Equal(WorkerStores.Same, edge.WorkerStores);
     }
 
     [Fact]
@@ -224,8 +235,9 @@ public sealed class RegionMembershipTests : IDisposable
     private async Task<StoreIdentity> ReadIdentityAsync(string bucket)
     {
         _buckets.TryAdd(bucket, new MemoryObjectStore());
-        var identity = StoreIdentity.CreateUnread();
-        await identity.ReadAsync(_buckets[bucket], NewId(), CancellationToken.None);
+        var identity = new StoreIdentity(StoreIdentity.Key);
+        await StoreIdentity.FindOrCreateAsync(_buckets[bucket], StoreIdentity.Key, CancellationToken.None);
+        await identity.ReadAsync(_buckets[bucket], CancellationToken.None);
         return identity;
     }
 

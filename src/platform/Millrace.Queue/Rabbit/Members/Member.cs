@@ -23,6 +23,9 @@ public sealed record Member(
     /// <summary>The ID of the object store, or null if the process has no store or has not read the ID.</summary>
     public string? Store { get; init; }
 
+    /// <summary>Whether <see cref="Store"/> is the ID that management has recorded for the region.</summary>
+    public bool IsStoreRecorded { get; init; }
+
     /// <summary>The time since which the region's processes have used this store without interruption.</summary>
     public DateTimeOffset StoreUsedSince { get; init; }
 

@@ -8,22 +8,23 @@ internal static class MemberComparison
 {
     /// <summary>Returns an edge that uses the region's object store, or null if no edge has announced one.</summary>
     /// <remarks>
-    /// If the edges disagree, a store that also has a worker wins, and then the one that has been in use for longest.
-    /// The number of processes does not count, so a rollout with a wrong setting cannot outvote the region.
+    /// If the edges disagree, a recorded store wins, then one that also has a worker, and then the one that has been in
+    /// use for longest. The number of processes does not count, so a rollout with a wrong setting cannot outvote them.
     /// </remarks>
     public static Member? FindReferenceEdge(IReadOnlyCollection<Member> members)
     {
         var byStore = members.ToLookup(member => member.Store);
         return members.Where(member => member is { Role: Member.Edge, Store: not null })
-            .OrderByDescending(edge => byStore[edge.Store].Any(member => member.Role == Member.Worker))
+            .OrderByDescending(edge => edge.IsStoreRecorded)
+            .ThenByDescending(edge => byStore[edge.Store].Any(member => member.Role == Member.Worker))
             .ThenBy(edge => byStore[edge.Store].Min(member => member.StoreUsedSince))
             .ThenBy(edge => edge.Store, StringComparer.Ordinal)
             .ThenBy(edge => edge.Host, StringComparer.Ordinal)
             .FirstOrDefault();
     }
 
-    /// <summary>Names the settings that make a process use another store than an edge.</summary>
-    public static string DescribeStoreMismatch(Member self, Member edge)
+    /// <summary>Names the storage settings in which a process differs from an edge, or returns null.</summary>
+    public static string? DescribeStoreSettings(Member self, Member edge)
     {
         var differences = (
             from name in self.StorageSettings.Keys.Union(edge.StorageSettings.Keys).Order(StringComparer.Ordinal)
@@ -31,17 +32,12 @@ internal static class MemberComparison
             let there = edge.StorageSettings.GetValueOrDefault(name, "")
             where here != there
             select $"{name} is '{here}' here, but '{there}' on the edge {edge.Host}.").ToList();
-        var advice = differences.Count > 0
+        return differences.Count > 0
             ? string.Join(" ", differences) + " Use the same Storage settings in all roles."
-            : $"The edge {edge.Host} has the same Storage settings, but they lead to another store. Check the "
-                + "credentials, DNS and mounts.";
-        return "This process does not use the region's object store, so it takes no jobs or webhooks. " + advice;
+            : null;
     }
 
-    /// <param name="formerStore">
-    /// The ID that the edge read first. Workers keep announcing it for a while after a deleted ID was replaced.
-    /// </param>
-    public static WorkerStores CompareWorkers(Member edge, string formerStore, IEnumerable<Member> members)
+    public static WorkerStores CompareWorkers(Member edge, IEnumerable<Member> members)
     {
         var workers = members.Where(member => member.Role == Member.Worker).ToList();
         if (workers.Count == 0) return WorkerStores.None;
@@ -53,7 +49,7 @@ internal static class MemberComparison
         // A worker without an ID either has no store or has not read it yet.
         bool Differs(Member worker) => worker.Store is null
             ? worker.StorageSettings.Values.All(string.IsNullOrEmpty)
-            : worker.Store != edge.Store && worker.Store != formerStore;
+            : worker.Store != edge.Store;
     }
 
     /// <summary>Names a process that has another number of cells. Returns null if there is none.</summary>

@@ -7,13 +7,16 @@ using Millrace.Core.Objects;
 namespace Millrace.Queue.Rabbit.Members;
 
 /// <summary>
-/// Decides from the announcements of the region's processes whether this one has the region's object store and number
-/// of cells. An unknown store is no mismatch. Thread-safe.
+/// Compares this process with the announcements of the region's processes. It tells a <see cref="StoreIdentity"/>
+/// without a record which ID the edges use. An unknown store is no mismatch. Thread-safe.
 /// </summary>
 public sealed partial class RegionMembership
 {
     /// <summary>How long a process that has reached the broker waits for the others before it takes jobs.</summary>
     internal static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
+
+    private const string OtherStore =
+        "This process does not use the region's object store, so it takes no jobs or webhooks.";
 
     private readonly Lock _lock = new();
     private readonly StoreIdentity _store;
@@ -24,11 +27,11 @@ public sealed partial class RegionMembership
     private long? _connectedAt;
     private long? _announcedAt;
     private long? _heardSelfAt;
-    private bool _hasComparedStore;
     private bool _hasComparedCells;
     private bool _isConfirmed;
     private volatile bool _hasBelonged;
-    private volatile string? _storeMismatch;
+    private string? _loggedMismatch;
+    private volatile string? _storeSettings;
     private volatile string? _cellsMismatch;
     private volatile WorkerStores _workerStores;
 
@@ -44,15 +47,15 @@ public sealed partial class RegionMembership
         _table = new MemberTable(time);
         var meter = meters.Create("Millrace.Queue");
         meter.CreateObservableGauge(
-            "millrace.store.mismatch", () => Measure(_hasComparedStore, _storeMismatch), "{state}",
-            "1 while this process has another object store than the region's edges. Absent until both are known.");
+            "millrace.store.mismatch", () => Measure(_store.IsOwn || _store.IsForeign, StoreMismatch), "{state}",
+            "1 while this process's object store is emptied or is not the region's. Absent until both are known.");
         meter.CreateObservableGauge(
             "millrace.queue.cells.mismatch", () => Measure(_hasComparedCells, _cellsMismatch), "{state}",
             "1 while another process of the region has a different number of queue cells.");
     }
 
-    /// <summary>The settings in which this process's store differs from the region's, or null.</summary>
-    public string? StoreMismatch => _storeMismatch;
+    /// <summary>Null unless this process's store is not the region's. Names the settings that differ.</summary>
+    public string? StoreMismatch => _store.IsForeign ? $"{OtherStore} {_storeSettings}".TrimEnd() : null;
 
     /// <summary>How the workers' stores compare with this process's.</summary>
     public WorkerStores WorkerStores => _workerStores;
@@ -68,7 +71,7 @@ public sealed partial class RegionMembership
     {
         get
         {
-            lock (_lock) return _storeMismatch is null && (_isConfirmed || CouldBeAnswered);
+            lock (_lock) return !_store.IsForeign && (_isConfirmed || CouldBeAnswered);
         }
     }
 
@@ -77,7 +80,7 @@ public sealed partial class RegionMembership
     {
         get
         {
-            lock (_lock) return HasStore && _storeMismatch is null && (_isConfirmed || HasWaitedForAnswers);
+            lock (_lock) return HasStore && !_store.IsForeign && (_isConfirmed || HasWaitedForAnswers);
         }
     }
 
@@ -92,7 +95,7 @@ public sealed partial class RegionMembership
         }
     }
 
-    private bool HasStore => _store.Latest != StoreIdentity.None;
+    private bool HasStore => _store.Found != StoreIdentity.None;
 
     private bool HasWaitedForAnswers => _connectedAt is { } at && _time.GetElapsedTime(at) >= AnswerTimeout;
 
@@ -138,36 +141,44 @@ public sealed partial class RegionMembership
             var others = _table.Members.Where(other => other.Instance != _self.Instance).ToList();
             CompareStore(others);
             CompareCells(others);
-            _workerStores = MemberComparison.CompareWorkers(_self, _store.Text, others);
+            _workerStores = MemberComparison.CompareWorkers(_self, others);
         }
     }
 
     private void RefreshStore()
     {
-        var id = _store.Latest;
-        if (id is StoreIdentity.None or StoreIdentity.Unread || id == _self.Store) return;
+        if (SelectAnnouncedStore() is not { } id) return;
+        if (_store.IsRecorded != _self.IsStoreRecorded) _announcedAt = null;
+        _self = _self with { IsStoreRecorded = _store.IsRecorded };
+        if (id == _self.Store) return;
         _self = _self with { Store = id, StoreUsedSince = _time.GetUtcNow() };
         _announcedAt = null;
         _heardSelfAt = null;
     }
 
-    // The last result remains while no edge is running.
+    // Other processes follow an edge, so it announces the region's ID even if its store has lost that.
+    private string? SelectAnnouncedStore() => _store switch
+    {
+        { IsRecorded: true } => _store.Expected,
+        { Found: StoreIdentity.Missing, IsForeign: true } when _self.Role != Member.Edge => StoreIdentity.Missing,
+        { Found: StoreIdentity.Missing or StoreIdentity.None } => null,
+        _ => _store.Found,
+    };
+
+    // The expected ID remains while no edge is running.
     private void CompareStore(List<Member> others)
     {
-        if (HasStore && _self.Store is null) return;
-        if (MemberComparison.FindReferenceEdge([_self, .. others]) is not { } edge) return;
-        var isSame = edge.Store == _self.Store;
-        _isConfirmed = isSame && others.Exists(other => other.Store == _self.Store);
-        if (isSame && CouldBeAnswered) _hasBelonged = true;
-        SetStoreMismatch(isSame ? null : MemberComparison.DescribeStoreMismatch(_self, edge));
-    }
-
-    private void SetStoreMismatch(string? mismatch)
-    {
-        var before = _storeMismatch;
-        _storeMismatch = mismatch;
-        _hasComparedStore = true;
-        if (mismatch == before) return;
+        if (MemberComparison.FindReferenceEdge([_self, .. others]) is { Store: { } id } edge)
+        {
+            _store.Follow(id);
+            _storeSettings =
+                MemberComparison.DescribeStoreSettings(_self, MemberComparison.FindReferenceEdge(others) ?? edge);
+            _isConfirmed = _store.IsOwn && others.Exists(other => other.Store == _self.Store);
+            if (_store.IsOwn && CouldBeAnswered) _hasBelonged = true;
+        }
+        var mismatch = StoreMismatch;
+        if (mismatch == _loggedMismatch) return;
+        _loggedMismatch = mismatch;
         if (mismatch is null) LogSameStore();
         else LogOtherStore(mismatch);
     }

@@ -9,21 +9,13 @@ using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Api.Requests;
 
-/// <summary>Returns whether the edge is known to have another object store than its region.</summary>
-public delegate bool ForeignStoreCheck();
-
 /// <summary>
 /// Wraps the endpoints for jobs, webhooks and originals with metrics and with common handling of rejections, object
 /// store outages and client disconnects.
 /// </summary>
 internal sealed partial class ApiErrorHandler(
-    ApiMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<ApiErrorHandler> log,
-    ForeignStoreCheck? hasForeignStore = null)
+    ApiMetrics metrics, ImageLimits limits, IRegionDirectory regions, ILogger<ApiErrorHandler> log)
 {
-    // The rest of the region would never see an upload, and a read would wrongly find nothing.
-    private static readonly Problem ForeignStore = Problem.Create(
-        ProblemKinds.StoreUnavailable, "This server does not use the region's object store (event 4140 in its log).");
-
     public static Problem StoreUnavailable { get; } =
         Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = TimeSpan.FromSeconds(5) };
 
@@ -37,7 +29,7 @@ internal sealed partial class ApiErrorHandler(
     {
         try
         {
-            var response = hasForeignStore?.Invoke() == true ? ForeignStore : await handle(new ApiRequest(context));
+            var response = await handle(new ApiRequest(context));
             if (response.Problem is { } problem)
             {
                 await RejectAsync(context, kind, JobRegions.Redirect(regions, context.Request, problem));

@@ -15,7 +15,7 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
     // If you encounter a merge conflict in the line below, it means you need to
     // discard one of the migration branches and recreate its migrations on top of
     // the other branch. See https://aka.ms/efcore-docs-migrations-conflicts for more info.
-    public override string LastMigrationId => "20270108072836_RetiredCredentials";
+    public override string LastMigrationId => "20270108122857_StoreIdentities";
 
     protected override void BuildModel(ModelBuilder modelBuilder)
     {
@@ -420,6 +420,23 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
                 b.HasKey("Hash");
 
                 b.ToTable("retired_credentials");
+            });
+
+        modelBuilder.Entity("Millrace.Management.Store.StoreIdentityRow", b =>
+            {
+                b.Property<string>("Region")
+                    .HasColumnType("text");
+
+                b.Property<string>("Kind")
+                    .HasColumnType("text");
+
+                b.Property<string>("StoreId")
+                    .IsRequired()
+                    .HasColumnType("text");
+
+                b.HasKey("Region", "Kind");
+
+                b.ToTable("store_identities");
             });
 
         modelBuilder.Entity("Millrace.Management.Store.TenantPlanRow", b =>

@@ -14,7 +14,7 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
     // If you encounter a merge conflict in the line below, it means you need to
     // discard one of the migration branches and recreate its migrations on top of
     // the other branch. See https://aka.ms/efcore-docs-migrations-conflicts for more info.
-    public override string LastMigrationId => "20270108072831_RetiredCredentials";
+    public override string LastMigrationId => "20270108122847_StoreIdentities";
 
     protected override void BuildModel(ModelBuilder modelBuilder)
     {
@@ -415,6 +415,23 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
                 b.HasKey("Hash");
 
                 b.ToTable("retired_credentials");
+            });
+
+        modelBuilder.Entity("Millrace.Management.Store.StoreIdentityRow", b =>
+            {
+                b.Property<string>("Region")
+                    .HasColumnType("TEXT");
+
+                b.Property<string>("Kind")
+                    .HasColumnType("TEXT");
+
+                b.Property<string>("StoreId")
+                    .IsRequired()
+                    .HasColumnType("TEXT");
+
+                b.HasKey("Region", "Kind");
+
+                b.ToTable("store_identities");
             });
 
         modelBuilder.Entity("Millrace.Management.Store.TenantPlanRow", b =>

@@ -3,23 +3,27 @@ using Millrace.Edge.Http.Health;
 namespace Millrace.Hosting.SingleServer;
 
 /// <summary>
-/// Keeps a server that fails the <see cref="BucketCheck"/> from starting, and later from being ready. A bucket that is
-/// down stops nothing, and is checked when it answers.
+/// Keeps a server that fails the <see cref="HiddenOriginalsRule"/> from starting, and later from being ready. A bucket
+/// that is down stops nothing, and is checked when it answers.
 /// </summary>
 /// <param name="accepts">Whether the operator wants to use the buckets as they are.</param>
-internal sealed partial class BucketWatcher(
-    BucketCheck check, bool accepts, TimeProvider time, ILogger<BucketWatcher> log) : BackgroundService, IReadinessCheck
+internal sealed partial class HiddenOriginalsWatcher(
+    HiddenOriginalsRule check, bool accepts, TimeProvider time, ILogger<HiddenOriginalsWatcher> log)
+    : BackgroundService, IReadinessCheck
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromSeconds(10);
 
     private volatile string? _problem;
     private bool _isAcceptancePending = accepts;
-    private bool _mayHide = true;
+    private volatile bool _hasPassed;
     private bool _isFailing;
 
     public string? NotReadyReason =>
-        _problem is null ? null : "A bucket lacks originals that this server has stored. See event 1097 in the log.";
+        _problem is null ? null : "A bucket lacks originals that this server has stored. See event 1101 in the log.";
+
+    /// <summary>Whether no original is hidden. Nothing adds to the hidden ones while the server runs.</summary>
+    public bool HasPassed => _hasPassed;
 
     /// <exception cref="IOException">The check has failed.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -39,7 +43,7 @@ internal sealed partial class BucketWatcher(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        while (!_hasPassed && await timer.WaitForNextTickAsync(stoppingToken))
         {
             var before = _problem;
             await CheckAsync(Timeout.InfiniteTimeSpan, stoppingToken);
@@ -55,12 +59,8 @@ internal sealed partial class BucketWatcher(
         {
             if (_isAcceptancePending) await check.AcceptAsync(linked.Token);
             _isAcceptancePending = false;
-
-            // Nothing adds to the hidden originals while the server runs.
-            var hidden = _mayHide ? await check.FindHiddenAsync(linked.Token) : null;
-            _mayHide = hidden is not null;
-            _problem = hidden ?? await check.FindLostAsync(linked.Token);
-            if (_problem is null) await check.RecordAsync(linked.Token);
+            _problem = await check.FindHiddenAsync(linked.Token);
+            _hasPassed = _problem is null;
             _isFailing = false;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -70,9 +70,9 @@ internal sealed partial class BucketWatcher(
         }
     }
 
-    [LoggerMessage(1097, LogLevel.Error, "{Problem}")]
+    [LoggerMessage(1101, LogLevel.Error, "{Problem}")]
     private partial void LogProblem(string problem);
 
-    [LoggerMessage(1098, LogLevel.Warning, "The bucket's identity could not be checked. {Reason}")]
+    [LoggerMessage(1102, LogLevel.Warning, "The bucket could not be checked for originals that it hides. {Reason}")]
     private partial void LogUnchecked(string reason);
 }
