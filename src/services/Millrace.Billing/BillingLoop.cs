@@ -26,8 +26,7 @@ internal sealed partial class BillingLoop(
             await Task.Yield();
             while (true)
             {
-                health.Unready = await TryRunOperationAsync(
-                    "seal", token => billing.SealAsync(null, token), stoppingToken);
+                health.Unready = await TryRunOperationAsync("seal", SealAsync, stoppingToken);
                 if (cold.Any() && time.GetUtcNow() >= _archiveAt) await ArchiveAsync(stoppingToken);
                 await Task.Delay(options.Value.Interval, time, stoppingToken);
             }
@@ -36,6 +35,13 @@ internal sealed partial class BillingLoop(
         {
             // The host is stopping. Interrupted work resumes after the next startup.
         }
+    }
+
+    private async Task<BillingReport> SealAsync(CancellationToken cancellationToken)
+    {
+        var report = await billing.SealAsync(null, cancellationToken);
+        health.IsBlocked = report.Failures.Count > 0;
+        return report;
     }
 
     private async Task ArchiveAsync(CancellationToken cancellationToken)

@@ -18,6 +18,12 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     private readonly DataDirectories _all = new();
     private readonly int _prefix = bucket.TakeNumber();
 
+    private static string MarkRecipe => FindRecipe("rclone rcat");
+
+    private static string SyncRecipe => FindRecipe("rclone sync");
+
+    private static string RestoreRecipe => FindRecipe("rclone copy originals-backup");
+
     public void Dispose() => _all.Dispose();
 
     [Theory]
@@ -161,40 +167,34 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
     [Fact]
     public async Task RcloneRecipe_DoesNotMirrorAnEmptiedBucket_AndItsCopyRestoresTheServer()
     {
-        var blocks = Documents.Blocks("operate/backup.md", "shell")
-            .Where(block => block.Contains("rclone", StringComparison.Ordinal)).ToList();
-        var sync = blocks.Single(block => block.Contains("rclone sync", StringComparison.Ordinal));
         UseBucket(Originals);
         await _all.UploadAsync("data", "a");
-        await RunRcloneAsync($"{blocks[0]}\n{sync}\nrclone delete store:millrace");
+        await RunRcloneAsync($"{MarkRecipe}\n{SyncRecipe}\nrclone delete store:millrace");
         await _all.UploadAsync("another", "b");
 
-        await RunRcloneAsync($"! (\n{sync}\n)");
+        await RunRcloneAsync($"! (\n{SyncRecipe}\n)");
 
         Assert.Single(_all.Find("originals-backup", "a"));
-        await RunRcloneAsync($"rclone delete store:millrace\n{blocks[^1]}");
+        await RunRcloneAsync($"rclone delete store:millrace\n{RestoreRecipe}");
         await _all.ServeAsync("data", client => AssertOriginalsAsync(client, "a"));
     }
 
     [Fact]
     public async Task Export_AfterTheBucketWasRestored_KeepsWhatTheBackupLacks()
     {
-        var blocks = Documents.Blocks("operate/backup.md", "shell")
-            .Where(block => block.Contains("rclone", StringComparison.Ordinal)).ToList();
-        var sync = blocks.Single(block => block.Contains("rclone sync", StringComparison.Ordinal));
         string[] export = ["originals", "export", _all["mirror"], "--delete"];
         UseBucket(Originals);
         await _all.ServeAsync("data", async client =>
         {
             await PutAsync(client, "a.png");
             await _all.RunInAsync(0, "data", export);
-            await RunRcloneAsync($"{blocks[0]}\n{sync}");
+            await RunRcloneAsync($"{MarkRecipe}\n{SyncRecipe}");
             await PutAsync(client, "later.png");
             await _all.RunInAsync(0, "data", export);
         });
 
         // A bucket reports its modification times in seconds.
-        await RunRcloneAsync($"sleep 1; rclone delete store:millrace/originals/\n{blocks[^1]}");
+        await RunRcloneAsync($"sleep 1; {RestoreRecipe}");
 
         await _all.ServeAsync("data", async client =>
         {
@@ -258,6 +258,9 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         await _all.RunInAsync(1, "data", "tenants", "create", "--name", "Twice", "--id", tenant);
         await _all.RunInAsync(1, "data", "tenants", "create", "--name", "Invalid", "--id", "../a");
     }
+
+    private static string FindRecipe(string command) =>
+        Documents.Blocks("operate/backup.md", "sh").Single(block => block.Contains(command, StringComparison.Ordinal));
 
     private static async Task<bool> IsReadyAsync(HttpClient client)
     {

@@ -194,8 +194,10 @@ internal static class BillCommand
     private static void Map(WebApplication app)
     {
         app.MapMillraceTelemetry();
-        app.MapService(ServiceDefinition.Billing);
-        app.MapBackgroundHealth(() => app.Services.GetRequiredService<BillingHealth>().Unready);
+        var health = app.Services.GetRequiredService<BillingHealth>();
+        app.MapService(
+            ServiceDefinition.Billing, info => info with { SealingBlocked = health.IsBlocked ? true : null });
+        app.MapBackgroundHealth(() => health.Unready);
     }
 
     private static string GetReadyMessage(WebApplication app, string address) =>

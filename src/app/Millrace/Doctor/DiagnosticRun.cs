@@ -211,6 +211,7 @@ internal sealed class DiagnosticRun(DoctorArguments arguments, IReadOnlyList<Uri
             yield return ("ledger", token => CheckLedgerAsync(ledger, token));
         if (services.GetService<SqliteLedger>() is { } file)
             yield return ("ledger space", _ => Task.FromResult(LedgerDiagnostics.Run(file)));
+        yield return (BillingDiagnostics.Part, token => BillingDiagnostics.RunAsync(services, token));
         foreach (var engine in EngineDiagnostics.GetChecks(services)) yield return engine;
         if (services.GetService<RabbitDiagnostics>() is { } brokers)
             yield return ("queue", token => EngineDiagnostics.CheckQueueAsync(brokers, token));

@@ -103,6 +103,8 @@ internal sealed class MemberDiagnostics : IDisposable
             return $"is now rejected by: {string.Join(", ", peers.EnumerateArray())}. It would not become ready after "
                 + "a restart. See its log, and correct its credentials";
         }
+        if (service.TryGetProperty("sealingBlocked", out _))
+            return "could not seal usage in its last run, so no month can be billed. Run 'millrace bill status'";
         if (service.TryGetProperty("cellsDiffer", out _))
             return "has another Queue:Rabbit:Cells than the process that its event 4142 names, so work can be stranded";
         return GetWorkerStoresState(service) == "differs"

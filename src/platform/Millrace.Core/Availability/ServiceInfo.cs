@@ -38,6 +38,9 @@ public sealed record ServiceInfo(
     [Description("True if another process of the region has a different number of queue cells. Otherwise omitted.")]
     public bool? CellsDiffer { get; init; }
 
+    [Description("True if billing's last run could not seal an hour that was due. Otherwise omitted.")]
+    public bool? SealingBlocked { get; init; }
+
     [Description("The certificate files that the process read at startup. Omitted if there are none.")]
     public IReadOnlyList<CertificateExpiry>? Certificates { get; init; }
 

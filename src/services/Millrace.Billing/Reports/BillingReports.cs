@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Millrace.Billing.Periods;
-using Millrace.Billing.Regions;
-using Millrace.Billing.Sealing;
 using Millrace.Billing.Status;
 using Millrace.Core.Objects;
 using Millrace.Core.Reports;
@@ -76,20 +74,14 @@ public sealed class BillingReports(
         await _statusGate.WaitAsync(cancellationToken);
         try
         {
-            var status = await (_status ??= CreateStatusReader(_reader.Store)).ReadAsync(cancellationToken);
+            _status ??=
+                StatusReader.CreateReadOnly(_reader.Store, sources.Ledger.Ledger, sources.Regions, options, time);
+            var status = await _status.ReadAsync(cancellationToken);
             return status with { Totals = await _invoices.SumAsync(_reader.Store, cancellationToken) };
         }
         finally
         {
             _statusGate.Release();
         }
-    }
-
-    private StatusReader CreateStatusReader(IObjectStore store)
-    {
-        var survey = new RegionSurvey(store, sources.Regions, time) { IsReadOnly = true };
-        var log = new SealLog(store, options);
-        var inventory = new InventoryReader(survey.Store, sources.Ledger.Ledger, survey, log, options, time);
-        return new StatusReader(store, log, inventory, options, time);
     }
 }

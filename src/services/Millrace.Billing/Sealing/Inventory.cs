@@ -27,8 +27,12 @@ internal sealed class Inventory
     public required IReadOnlyList<RegionState> Regions { get; init; }
 
     /// <summary>Returns the epochs for which an hour waits, which excludes those of lost regions.</summary>
-    public IEnumerable<EpochStatus> GetAwaitedEpochs(DateTimeOffset hour) => Epochs.Where(epoch =>
-        SealRules.IsRelevant(hour, epoch) && !Regions.IsLostIn(UsageSource.FromRecorder(epoch.Id.Recorder), hour));
+    public IEnumerable<EpochStatus> GetAwaitedEpochs(DateTimeOffset hour) =>
+        Epochs.Where(epoch => SealRules.IsRelevant(hour, epoch) && !IsInLostRegion(epoch.Id, hour));
+
+    /// <summary>Returns whether billing has stopped waiting for an epoch's region.</summary>
+    public bool IsInLostRegion(EpochId epoch, DateTimeOffset hour) =>
+        Regions.IsLostIn(UsageSource.FromRecorder(epoch.Recorder), hour);
 
     /// <summary>Returns one blocker for each region for which an hour must wait.</summary>
     public IEnumerable<Blocker> GetRegionBlockers(DateTimeOffset hour) => Regions

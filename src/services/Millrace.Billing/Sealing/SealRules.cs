@@ -29,6 +29,22 @@ internal static class SealRules
             .OrderBy(blocker => blocker.Epoch),
     ];
 
+    /// <summary>
+    /// Returns the problems that will block an hour from the given one onward, however long billing waits. A store that
+    /// was restored from a backup has them, because it lacks the latest segments and checkpoints.
+    /// </summary>
+    public static IEnumerable<Blocker> GetLastingBlockers(DateTimeOffset from, IReadOnlyList<EpochStatus> epochs)
+    {
+        var byRecorder = epochs.ToLookup(epoch => epoch.Id.Recorder);
+        foreach (var epoch in epochs.Where(epoch => !epoch.HasEnded || epoch.Reaches + EndedEpochGracePeriod > from))
+        {
+            var hasSuccessor = byRecorder[epoch.Id.Recorder].Any(other => other.Id.Epoch > epoch.Id.Epoch);
+            if (!epoch.HasEnded && (hasSuccessor || epoch.Ledger is { HasEnded: true }))
+                yield return new(epoch.Id, BlockerKind.Behind, "it is over, but its end is not in the object store");
+            else if (epoch.Counted + epoch.Lost < epoch.Delivered) yield return FindGap(epoch)!;
+        }
+    }
+
     private static Blocker? FindBlocker(DateTimeOffset hour, EpochStatus epoch)
     {
         if (epoch.Raw is null && !epoch.IsGivenUp)

@@ -1,7 +1,9 @@
 using Millrace.Billing.Periods;
+using Millrace.Billing.Regions;
 using Millrace.Billing.Sealing;
 using Millrace.Core.Objects;
 using Millrace.Core.Reports;
+using Millrace.Core.Usage;
 using static Millrace.Billing.Status.StatusText;
 
 namespace Millrace.Billing.Status;
@@ -10,6 +12,15 @@ namespace Millrace.Billing.Status;
 internal sealed class StatusReader(
     IObjectStore store, SealLog log, InventoryReader inventories, BillingOptions options, TimeProvider time)
 {
+    /// <summary>Creates a reader that leaves all stores unchanged.</summary>
+    public static StatusReader CreateReadOnly(
+        IObjectStore store, IUsageLedger? ledger, IBillingRegions? regions, BillingOptions options, TimeProvider time)
+    {
+        var survey = new RegionSurvey(store, regions, time) { IsReadOnly = true };
+        var log = new SealLog(store, options);
+        return new(store, log, new InventoryReader(survey.Store, ledger, survey, log, options, time), options, time);
+    }
+
     /// <exception cref="IOException">Billing's own store or the region records could not be read.</exception>
     /// <exception cref="InvalidDataException">Stored data is missing or was modified.</exception>
     public async Task<BillingStatus> ReadAsync(CancellationToken cancellationToken)
@@ -30,7 +41,17 @@ internal sealed class StatusReader(
 
         // If the hour is not due yet, only the regions that cannot be read are reported as problems.
         List<string> problems = [.. isDue ? GetBlockers(next, inventory) : GetRegionProblems(next, inventory)];
-        return new(sealedUntil, months, GetNextMonth(billed, next, problems), problems, details);
+        var month = GetNextMonth(billed, next, problems);
+        return new(sealedUntil, months, month, [.. problems, .. GetLaterBlockers(next, isDue, inventory)], details);
+    }
+
+    private static IEnumerable<string> GetLaterBlockers(DateTimeOffset next, bool isDue, Inventory inventory)
+    {
+        var named = isDue ? SealRules.GetBlockers(next, inventory.GetAwaitedEpochs(next)) : [];
+        return SealRules.GetLastingBlockers(next, inventory.Epochs)
+            .ExceptBy(named.Select(blocker => blocker.Epoch), blocker => blocker.Epoch)
+            .Where(blocker => !inventory.IsInLostRegion(blocker.Epoch, next))
+            .Select(blocker => $"sealing will be blocked: {blocker}");
     }
 
     private NextBillingMonth GetNextMonth(List<Period> billed, DateTimeOffset nextHour, List<string> problems)
