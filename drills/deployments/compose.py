@@ -29,12 +29,17 @@ class Project:
         self.directory = runtime.directory / "data/project"
         self.directory.mkdir(parents=True)
         (self.directory / "packaging").symlink_to(ROOT / "packaging")
-        environment = runtime.programs.environment
-        manual.run_block("secrets/$name", environment, self.directory)
-        self._config = json.loads(run(
-            runtime.programs.engines / "bin/docker-compose", "--project-directory", self.directory,
-            "-f", ROOT / "packaging/container" / file, "config", "--format", "json", environment=environment,
-        ).replace("$$", "$"))
+        manual.run_block("secrets/$name", runtime.programs.environment, self.directory)
+        self._file = ROOT / "packaging/container" / file
+        self._config = json.loads(self.resolve("--env-file", self.directory / "secrets/passwords").replace("$$", "$"))
+
+    def resolve(self, *options: str | Path) -> str:
+        """Returns the project's configuration as JSON."""
+        programs = self._runtime.programs
+        return run(
+            programs.engines / "bin/docker-compose", "--project-directory", self.directory, *options,
+            "-f", self._file, "config", "--format", "json", environment=programs.environment,
+        )
 
     def containers(self) -> list[Container]:
         services = self._config["services"].items()

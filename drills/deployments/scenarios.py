@@ -44,8 +44,10 @@ def bind(runtime: Runtime) -> Iterator[str]:
 
 
 def region(runtime: Runtime) -> Iterator[str]:
-    yield "start region.yaml"
+    yield "region.yaml does not resolve without its generated passwords"
     project = Project(runtime, "region.yaml")
+    require_passwords(project)
+    yield "start region.yaml"
     runtime.start([add_images(container) for container in project.containers()])
     yield "create a tenant with the first owner's token"
     operator = Api(project.published(9300), runtime.execute("manage", "cat", "/data/first-owner.token").strip())
@@ -79,6 +81,15 @@ def region(runtime: Runtime) -> Iterator[str]:
     # Only the disk can provide the image. A lookup misses while the index is loading, or if a read is slow.
     eventually(lambda: first.send("GET", url).require_webp(100))
     require_failure(lambda: first.send("GET", "/health/ready"), 503)
+
+
+def require_passwords(project: Project) -> None:
+    try:
+        project.resolve()
+    except CheckError as error:
+        require("secrets/passwords" in str(error), f"The error does not name the file: {error}")
+    else:
+        raise CheckError("region.yaml has default passwords")
 
 
 def stop_workers(runtime: Runtime, key: str, cached_url: str) -> Iterator[str]:

@@ -1,7 +1,13 @@
 # Runs a complete region on one machine: two edges behind a proxy, two workers, a webhook sender, management, billing
 # and the external services that they need. docs/operate/compose-and-kubernetes.md explains how to create the secrets
 # and the first tenant. From the repository root:
-#   docker compose --project-directory . -f packaging/container/region.yaml up --detach
+#   docker compose --project-directory . --env-file secrets/passwords -f packaging/container/region.yaml up --detach
+x-passwords:
+  - &rabbit-password ${RABBIT_PASSWORD:?create secrets/passwords and pass it in --env-file}
+  - &rabbit-cookie ${RABBIT_COOKIE:?create secrets/passwords and pass it in --env-file}
+  - &store-password ${STORE_PASSWORD:?create secrets/passwords and pass it in --env-file}
+  - &grafana-password ${GRAFANA_PASSWORD:?create secrets/passwords and pass it in --env-file}
+
 x-millrace: &millrace
   image: millrace
   # The manage service builds this image. Docker Hub has no official image of this name.
@@ -15,9 +21,9 @@ x-millrace: &millrace
   stop_grace_period: 2m
   environment: &environment
     MILLRACE_RABBIT_USER: millrace
-    MILLRACE_RABBIT_PASSWORD: ${RABBIT_PASSWORD:-millrace}
+    MILLRACE_RABBIT_PASSWORD: *rabbit-password
     AWS_ACCESS_KEY_ID: millrace
-    AWS_SECRET_ACCESS_KEY: ${STORE_PASSWORD:-millrace-store}
+    AWS_SECRET_ACCESS_KEY: *store-password
     Storage__S3__Endpoint: http://store:9000
     Storage__S3__Bucket: millrace
     Ledger__Dynamo__Endpoint: http://ledger:8000
@@ -50,9 +56,9 @@ x-rabbit: &rabbit
   user: rabbitmq
   restart: unless-stopped
   environment:
-    RABBITMQ_ERLANG_COOKIE: ${RABBIT_COOKIE:-a-cookie-of-this-region}
+    RABBITMQ_ERLANG_COOKIE: *rabbit-cookie
     RABBITMQ_DEFAULT_USER: millrace
-    RABBITMQ_DEFAULT_PASS: ${RABBIT_PASSWORD:-millrace}
+    RABBITMQ_DEFAULT_PASS: *rabbit-password
   healthcheck: { test: [CMD, rabbitmq-diagnostics, -q, check_running], interval: 10s, timeout: 10s, start_period: 90s }
 
 services:
@@ -168,7 +174,7 @@ services:
     command:
       ["server", "-dir=/data", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.volumeSizeLimitMB=256",
        "-volume.max=0", "-s3", "-s3.ip.bind=0.0.0.0", "-s3.port=9000", "-s3.port.iceberg=0"]
-    environment: { AWS_ACCESS_KEY_ID: millrace, AWS_SECRET_ACCESS_KEY: "${STORE_PASSWORD:-millrace-store}" }
+    environment: { AWS_ACCESS_KEY_ID: millrace, AWS_SECRET_ACCESS_KEY: *store-password }
     volumes: ["store:/data"]
     healthcheck: { test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:9000/healthz"], interval: 5s, timeout: 5s, start_period: 60s }
 
@@ -204,6 +210,7 @@ services:
     image: grafana/grafana:11.6.0
     restart: unless-stopped
     ports: ["127.0.0.1:3000:3000"]
+    environment: { GF_SECURITY_ADMIN_PASSWORD: *grafana-password }
     volumes: ["./packaging/monitoring/grafana/provisioning:/etc/grafana/provisioning:ro", "./packaging/monitoring/grafana/dashboards:/dashboards:ro", "grafana:/var/lib/grafana"]
 
 # The edges accept forwarding headers only from the proxy, which therefore needs a fixed address.

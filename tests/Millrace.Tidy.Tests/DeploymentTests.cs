@@ -30,6 +30,24 @@ public sealed partial class DeploymentTests
         Assert.Contains("./packaging/region/rabbitmq.conf:", Compose.Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Compose_HasOnlyPasswordsThatTheManualGenerates()
+    {
+        var manual = Repository.Read("docs/operate/compose-and-kubernetes.md").Lines
+            .Single(line => line.EndsWith(">secrets/passwords", StringComparison.Ordinal));
+        var required = Regex.Matches(Compose.Text, @"\$\{(\w+):\?").Select(match => match.Groups[1].Value).ToList();
+
+        Assert.DoesNotMatch(FixedPassword(), Compose.Text);
+        Assert.NotEmpty(required);
+        Assert.All(required, name => Assert.Contains(name, manual, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("RABBITMQ_DEFAULT_PASS: ${RABBIT_PASSWORD:-millrace}")]
+    [InlineData("{ AWS_ACCESS_KEY_ID: millrace, AWS_SECRET_ACCESS_KEY: millrace-store }")]
+    [InlineData("- &rabbit-cookie ${RABBIT_COOKIE:-a-cookie}")]
+    public void FixedPassword_IsRecognized(string line) => Assert.Matches(FixedPassword(), line);
+
     [Theory]
     [InlineData("packaging/container/region.yaml")]
     [InlineData("packaging/helm/millrace/values.yaml")]
@@ -122,6 +140,10 @@ public sealed partial class DeploymentTests
         Assert.NotEmpty(versions);
         Assert.All(versions, version => Assert.Equal(version.Used, version.Reviewed));
     }
+
+    // A secret's value must be an alias, and its variable must have no default.
+    [GeneratedRegex(@"(PASS|PASSWORD|COOKIE|SECRET_ACCESS_KEY)(: [^*]|:?-)")]
+    private static partial Regex FixedPassword();
 
     [GeneratedRegex("set_policy .*}'")]
     private static partial Regex PolicyCommand();
