@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2029,SC2154 # the variables above are meant to expand on this machine
+# shellcheck disable=SC1091,SC2029,SC2154 # the variables above are meant to expand on this machine
 
 # send HOST [DIRECTORY]: copies HOST/millrace, or another directory, to the host's /etc, for the group of that name.
 send() (
@@ -11,14 +11,17 @@ send() (
 
 # configure_database HOST: makes PostgreSQL use the host's certificate, if the region has issued one for it.
 configure_database() {
+  [ -e region.conf ] || { echo "configure_database: $PWD is not the region's directory" >&2; return 1; }
   [ -d "$1/postgres" ] || return 0
   send "$1" postgres &&
     ssh root@"$1" 'cd / && runuser -u postgres -- psql -q -o /dev/null -v ON_ERROR_STOP=1' <"$1/postgres/tls.sql"
 }
 
-# deploy ROLE…: sends the files of the roles, and restarts one host at a time. Stops at a host that does not recover.
+# deploy ROLE…: generates and sends the files of the roles, and restarts one host at a time. Stops at a host that does not recover.
 deploy() (
   [ $# != 0 ] || { echo 'deploy: name roles: database, queue, manage, worker, edge, webhooks or bill' >&2; exit 1; }
+  # The files and the host lists must be current.
+  millrace init region --out . >/dev/null && . ./region.env || exit
   wait_for() {
     tries=0
     until reason=$("$@" 2>&1); do

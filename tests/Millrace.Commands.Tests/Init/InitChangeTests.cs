@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Millrace.Testing;
 
 namespace Millrace.Commands.Tests.Init;
 
@@ -22,12 +23,14 @@ public sealed class InitChangeTests : IAsyncLifetime
     {
         var (secret, certificate) = (Read("secrets/region.secret"), Read("a/millrace/host.pem"));
 
-        var output = await ChangeAsync("millrace init region --hosts 'worker=e queue=f,g'");
+        var output = await ChangeAsync(
+            "echo '# Mine' >>region.conf; millrace init region --hosts 'worker=e queue=f,g'");
 
         Assert.Contains("install queue on f, queue on g, worker on e", output, StringComparison.Ordinal);
         Assert.Contains("deploy worker edge\n", output, StringComparison.Ordinal);
         Assert.Contains("amqps://g:5671", Read("a/millrace/edge.conf"), StringComparison.Ordinal);
         Assert.Equal((secret, certificate), (Read("e/millrace/region.secret"), Read("a/millrace/host.pem")));
+        Assert.Contains("# Mine", Read("region.conf"), StringComparison.Ordinal);
         Assert.Contains("worker='w e'", Read("region.env"), StringComparison.Ordinal);
         Assert.DoesNotContain("next:", await ChangeAsync("millrace init region"), StringComparison.Ordinal);
     }
@@ -35,8 +38,10 @@ public sealed class InitChangeTests : IAsyncLifetime
     [Fact]
     public async Task Init_AfterAHostIsRemovedFromTheDescription_DeletesOnlyItsGeneratedFiles()
     {
-        await ChangeAsync("touch b/millrace/logo.svg; sed -i s/=a,b/=a/ region.conf; millrace init region");
+        var output = await ChangeAsync(
+            "touch b/millrace/logo.svg; sed -i s/=a,b/=a/ region.conf; millrace init region");
 
+        Assert.Contains("stop edge on b", output, StringComparison.Ordinal);
         Assert.Equal(
             ["region/b/millrace/logo.svg"], _admin.Folder.Files.Where(file => file.Split('/') is [_, "b", ..]));
         Assert.DoesNotContain("b:8080", Read("proxy/nginx.conf"), StringComparison.Ordinal);
@@ -73,6 +78,12 @@ public sealed class InitChangeTests : IAsyncLifetime
     [InlineData("echo 'export A=1' >settings/edge.conf", "export A")]
     [InlineData("sed -i s/region=local/region=eu/ region.conf", "region=local")]
     [InlineData("rm secrets/feed.secret", "feed.secret")]
+    [InlineData("rm secrets/authority.key", "authority.key")]
+    [InlineData("echo >secrets/host-b.pem", "host-b.pem")]
+    [InlineData("echo mf_a >secrets/feed.credential; millrace init region; rm secrets/feed.cred*", "feed.credential")]
+    [InlineData("echo 'OPTIONS=\"--kernels 4\"' >settings/all.conf", "--kernels")]
+    [InlineData("echo Proxys__Trusted__0=10.0.0.1 >settings/edge.conf", "Proxys:Trusted")]
+    [InlineData("sed -i s/=a,b/=a,A/ region.conf", "'a' and 'A'")]
     [InlineData("rm secrets/authority.pem", "authority.pem")]
     public async Task Init_AfterAMistake_NamesItAndChangesNoHost(string mistake, string named)
     {
@@ -96,6 +107,35 @@ public sealed class InitChangeTests : IAsyncLifetime
         Assert.EndsWith("# Mine\n", Read("proxy/Caddyfile"), StringComparison.Ordinal);
         Assert.Contains("c:8080", Read("proxy/Caddyfile.new"), StringComparison.Ordinal);
         Assert.Contains("c:8080", Read("proxy/nginx.conf"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Init_TakesAwsCredentialsOnlyForANewRegion()
+    {
+        await ChangeAsync("AWS_ACCESS_KEY_ID=mine AWS_SECRET_ACCESS_KEY=mine millrace init region");
+
+        Assert.DoesNotContain("=mine", Read("a/millrace/edge.conf"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Deploy_GeneratesTheFiles_AndFailsInAnotherDirectory()
+    {
+        await ChangeAsync("echo A=1 >settings/edge.conf; . ./region.env; deploy database edge");
+
+        Assert.EndsWith("\nA=1\n", Read("a/millrace/edge.conf"), StringComparison.Ordinal);
+        Assert.Equal(2, (await _admin.RunAsync("cd region; . ./region.env; cd ..; deploy database")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Rotation_RepeatedAfterAFailure_KeepsTheSecretThatTheHostsHave()
+    {
+        var recipe = Documents.Blocks("operate/security.md", "sh")
+            .First(block => block.StartsWith("rotate()", StringComparison.Ordinal));
+        var live = Read("secrets/region.secret");
+
+        await ChangeAsync($"deploy() {{ false; }}; set +e\n{recipe}\n{recipe}\ntrue");
+
+        Assert.Matches($"^[0-9a-f]{{64}}\n{live}$", Read("secrets/region.secret"));
     }
 
     private Task<string> ChangeAsync(string script) => _admin.ExpectAsync($"cd region; {script}");

@@ -97,12 +97,17 @@ public sealed class InitConversionTests : IDisposable
             echo 'heartbeat = 30' >>queue-1/rabbitmq/conf.d/20-millrace.conf
             echo another-password >edge-1/millrace/rabbit.password
             echo 'echo mine' >steps.sh
+            echo "edge='edge-1'" >>region.env
+            sed -i 's|--urls http:|--urls https:|' manage-1/millrace/manage.conf
             millrace init region --convert
             """);
 
         Assert.Equal(1, exitCode);
         string[] named =
-            ["worker.conf had no --log", "20-millrace.conf", "edge-1/millrace/rabbit.password", "steps.sh"];
+        [
+            "worker.conf had no --log", "20-millrace.conf", "edge-1/millrace/rabbit.password", "steps.sh", "region.env",
+            "manage.conf keeps its own TLS",
+        ];
         Assert.Equal(named.Length, errors.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
         Assert.All(named, name => Assert.Contains(name, errors, StringComparison.Ordinal));
         Assert.Equal("another-password\n", _admin.Read("region/before-conversion/edge-1/millrace/rabbit.password"));

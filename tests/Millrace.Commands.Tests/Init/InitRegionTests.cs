@@ -63,6 +63,8 @@ public sealed class InitRegionTests
     [InlineData("edge=a worker=a manage=a database=a store=none", "queue is missing. Specify the RabbitMQ hosts")]
     [InlineData("edge=a worker=a queue=a,b manage=a database=a store=none", "queue has 2 hosts")]
     [InlineData("edge=a worker=a queue=10.0.0.1 manage=a database=a store=none", "'10.0.0.1' is an IP address")]
+    [InlineData("edge=a worker=a queue=q.a,q.b,r manage=a database=a store=none", "before the first dot")]
+    [InlineData("edge=192.0.2.300 worker=a queue=a manage=a database=a store=none", "not a valid host name")]
     [InlineData("edge=a:80 worker=a queue=a manage=a database=a store=none", "edge: 'a:80' is not a valid host name")]
     [InlineData("edge=localhost worker=a queue=a manage=a database=a store=none", "'localhost' is a loopback host")]
     [InlineData("edge=a wroker=a queue=a manage=a database=a store=none", "Did you mean 'worker'?")]

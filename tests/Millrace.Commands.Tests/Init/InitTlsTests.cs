@@ -73,14 +73,17 @@ public sealed partial class InitTlsTests : IDisposable
     {
         await _admin.ExpectAsync($"""
             {Init}; cp -r region first
-            rm region/secrets/authority.key; millrace init region; cp -r region second
-            millrace init region --renew
+            mv region/secrets/authority.pem region/secrets/previous-authority.pem
+            millrace init region; cp -r region second
+            millrace init region --renew; cp -r region third
+            rm region/secrets/previous-authority.pem; millrace init region
             """);
 
         const string Files = $"{Host}/millrace/";
         Assert.True(IsTrusted($"second/{Files}host.pem", $"first/{Files}authority.pem"));
         Assert.True(IsTrusted($"region/{Files}host.pem", $"second/{Files}authority.pem"));
-        Assert.False(IsTrusted($"region/{Files}host.pem", $"first/{Files}authority.pem"));
+        Assert.True(IsTrusted($"second/{Files}host.pem", $"third/{Files}authority.pem"));
+        Assert.False(IsTrusted($"first/{Files}host.pem", $"region/{Files}authority.pem"));
     }
 
     [Fact]

@@ -26,7 +26,8 @@ internal static class CommandTls
         var isHttps = server?.Scheme == Uri.UriSchemeHttps;
         return exception switch
         {
-            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => $"{cause} {Advice}",
+            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                Read(AuthorityVariable) is null ? $"{cause} {Advice}" : cause,
             // This is how a TLS listener responds to plain HTTP, and to a missing client certificate.
             HttpRequestException { InnerException: IOException } when isHttps =>
                 $"The server closed the connection. It may need a client certificate. {Advice}",

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Millrace.Hosting;
 using Millrace.Imaging.Text;
@@ -68,6 +69,8 @@ internal sealed partial class DescriptionParser
             .. RequiredRoles.Where(one => parser.IsMissing(one.Role)).Select(one =>
                 $"{one.Role} is missing. Specify {one.Hosts}, for example {GetExample(one.Role)}."),
             .. RegionDescription.Roles.SelectMany(parser.ValidateNames),
+            .. FindAlike(RegionDescription.Roles.SelectMany(parser.Get), host => host)
+                .Select(hosts => $"{hosts} are the same host. Use one spelling."),
             .. parser.ValidateQueue(), .. parser.ValidateStores(), .. parser.ValidateIdentity(),
             .. parser.ValidateEncryption(), .. parser.IsJoining ? parser.ValidateJoin() : [],
         ];
@@ -94,14 +97,22 @@ internal sealed partial class DescriptionParser
     {
         foreach (var name in Get(role))
         {
-            if (!HostName().IsMatch(name) || name.Length > NameLengthMax)
-                yield return $"{role}: '{name}' is not a valid host name. Omit any scheme and port.";
+            if (!IsValidHost(name))
+                yield return $"{role}: '{name}' is not a valid host name or IPv4 address without a scheme and port.";
             else if (name is "localhost" || name.StartsWith("127.", StringComparison.Ordinal))
                 yield return $"{role}: '{name}' is a loopback host. Use a name that the other hosts can reach.";
             else if (RegionDirectory.ReservedNames.Contains(name))
                 yield return $"{role}: The region's directory needs the name '{name}'. Use the host's full name.";
         }
     }
+
+    private static bool IsValidHost(string name) => Address().IsMatch(name)
+        ? IPAddress.TryParse(name, out _)
+        : HostName().IsMatch(name) && name.Length <= NameLengthMax;
+
+    private static IEnumerable<string> FindAlike(IEnumerable<string> hosts, Func<string, string> getName) =>
+        hosts.Distinct().GroupBy(getName, StringComparer.OrdinalIgnoreCase).Where(group => group.Count() > 1)
+            .Select(group => $"'{string.Join("' and '", group)}'");
 
     private bool IsMissing(string role) => !_given.Contains(role) && !(IsJoining && GlobalRoles.Contains(role));
 
@@ -173,6 +184,8 @@ internal sealed partial class DescriptionParser
         }
         foreach (var host in queue.Where(host => Address().IsMatch(host)))
             yield return $"queue: '{host}' is an IP address. Use a host name, which RabbitMQ needs to name the node.";
+        foreach (var hosts in FindAlike(queue.Where(host => !Address().IsMatch(host)), host => host.Split('.')[0]))
+            yield return $"queue: {hosts} must differ before the first dot, because that part names the node.";
     }
 
     private IEnumerable<string> ValidateStores()

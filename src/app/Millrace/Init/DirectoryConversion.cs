@@ -14,6 +14,8 @@ internal sealed class DirectoryConversion(RegionDirectory directory)
 
     private const string ListName = "hosts";
 
+    private static readonly string[] RootFiles = [ListName, ShellFiles.StepsName, ShellFiles.VariablesName];
+
     // The hashes of the two scripts that release 0.7 wrote as steps.sh.
     private static readonly string[] UneditedSteps =
     [
@@ -45,8 +47,9 @@ internal sealed class DirectoryConversion(RegionDirectory directory)
             .DistinctBy(file => file.Key).ToDictionary();
         foreach (var (name, text) in files) CompareText(name, text);
         CompareSteps();
+        CompareVariables(region);
         new GeneratedFiles(directory.FullPath)
-            .Adopt(region.Name, [.. files.Keys, ShellFiles.StepsName, ShellFiles.VariablesName, ListName]);
+            .Adopt(region.Name, [.. files.Keys, .. RootFiles]);
         directory.Save(region);
         return _dropped;
     }
@@ -55,7 +58,7 @@ internal sealed class DirectoryConversion(RegionDirectory directory)
     {
         var files = hosts.Select(directory.GetPath).Where(Directory.Exists)
             .SelectMany(host => Directory.GetFiles(host, "*", SearchOption.AllDirectories))
-            .Concat(new[] { ListName, ShellFiles.StepsName }.Select(directory.GetPath).Where(File.Exists)).ToList();
+            .Concat(RootFiles.Select(directory.GetPath).Where(File.Exists)).ToList();
         ChangedDirectories.CreateAndFlush(directory.GetPath(BackupName), RegionDirectory.OwnerOnly);
         foreach (var file in files)
         {
@@ -94,8 +97,17 @@ internal sealed class DirectoryConversion(RegionDirectory directory)
         // Only a JSON file can express a removal.
         var lost = edits.FindAll(edit => edit.Value is null && edit.Kind != SettingKind.Json);
         _dropped.AddRange(lost.Select(edit => $"{stem}.conf had no {edit.Name}, which is now set"));
+        if (edits.Exists(IsOwnTls))
+        {
+            _dropped.Add($"{stem}.conf keeps its own TLS, which added hosts, 'deploy' and the proxy will lack. Follow "
+                + "'Turn TLS on' in docs/operate/upgrade.md");
+        }
         return [.. edits.Except(lost)];
     }
+
+    private static bool IsOwnTls(RoleSetting edit) =>
+        edit is { Name: "--urls" or "--internal-urls", Value: { } urls }
+        && urls.Contains("https:", StringComparison.Ordinal);
 
     private void Save(string name, IReadOnlyList<RoleSetting> settings)
     {
@@ -115,6 +127,20 @@ internal sealed class DirectoryConversion(RegionDirectory directory)
         _dropped.Add(name.Contains("/rabbitmq/", StringComparison.Ordinal)
             ? $"{name} was edited. Put your lines in 30-own.conf in the same directory"
             : $"{name} differed from the file in {RegionSecrets.DirectoryName}/, which now counts");
+    }
+
+    private void CompareVariables(RegionDescription region)
+    {
+        var path = directory.GetPath(ShellFiles.VariablesName);
+        var variables = new ShellFiles(region, directory.GetSecrets(region)).GetVariables().ToDictionary();
+        foreach (var line in File.Exists(path) ? File.ReadAllLines(path) : [])
+        {
+            var parts = line.Split(['=', '\'', ' '], StringSplitOptions.RemoveEmptyEntries);
+            if (parts is not [[not '#', ..] name, .. var words]) continue;
+            var expected = variables.GetValueOrDefault(name)?.Where(word => word.Length > 0).ToHashSet();
+            if (expected?.SetEquals(words) == true) continue;
+            _dropped.Add($"{ShellFiles.VariablesName} was edited at '{name}'. Check {RegionDirectory.DescriptionName}");
+        }
     }
 
     private void CompareSteps()

@@ -24,7 +24,7 @@ internal sealed class GeneratedFiles(string directory)
 
     /// <summary>Makes the directory contain these files, and no others that were generated before.</summary>
     /// <param name="files">The contents without a final newline, keyed by relative path.</param>
-    /// <returns>The files that were written, and the edited proxy configurations that were kept.</returns>
+    /// <returns>The files that were written, and the edited proxy configurations that are outdated.</returns>
     /// <exception cref="UsageException">Another file was edited. Nothing is written.</exception>
     public (IReadOnlyList<string> Written, IReadOnlyList<string> Kept) Write(
         string region, IReadOnlyDictionary<string, string> files)
@@ -34,10 +34,13 @@ internal sealed class GeneratedFiles(string directory)
         var edited = differing.Where(IsEdited).ToList();
         var kept = edited.FindAll(name => name.StartsWith(ProxyFiles.DirectoryName + "/", StringComparison.Ordinal));
         if (edited.Count > kept.Count) throw new UsageException([.. edited.Except(kept).Select(DescribeEdit)]);
-        foreach (var name in differing) WriteFile(kept.Contains(name) ? name + ".new" : name, files[name]);
+        var written = differing.Except(kept).ToList();
+        kept.RemoveAll(name => hashes[name] == _record.Hashes.GetValueOrDefault(name));
+        foreach (var name in written) WriteFile(name, files[name]);
+        foreach (var name in kept) WriteFile(name + ".new", files[name]);
         foreach (var name in _record.Hashes.Keys.Except(files.Keys).Where(name => !IsEdited(name))) Delete(name);
         Save(new(region, hashes));
-        return ([.. differing.Except(kept)], kept);
+        return (written, kept);
     }
 
     /// <summary>Records existing files as generated ones, so that the next run replaces them.</summary>
@@ -47,9 +50,10 @@ internal sealed class GeneratedFiles(string directory)
     private bool IsEdited(string name) => HashFile(name) is { } hash && hash != _record.Hashes.GetValueOrDefault(name);
 
     private string DescribeEdit(string name) =>
-        $"'{Path.Combine(directory, name)}' is generated, but was edited. Make your change in "
-        + $"{RegionDirectory.DescriptionName}, {OwnSettings.DirectoryName}/, {RegionSecrets.DirectoryName}/ or a file "
-        + "with another name. Then delete this file, and repeat the command.";
+        $"'{Path.Combine(directory, name)}' must be replaced, but has content that this command did not write. Make "
+        + $"your changes in {RegionDirectory.DescriptionName}, {OwnSettings.DirectoryName}/, "
+        + $"{RegionSecrets.DirectoryName}/ or a file with another name. "
+        + "Then delete this file, and repeat the command.";
 
     private void WriteFile(string name, string text)
     {

@@ -3,6 +3,8 @@ namespace Millrace.Init;
 /// <summary>Generates the files that a role needs in the <c>/etc</c> of one host.</summary>
 internal sealed class HostFiles(RegionDescription region, RegionSecrets secrets, OwnSettings own, string host)
 {
+    public const string RabbitSettings = "conf.d/20-millrace.conf";
+
     /// <summary>Returns the files' contents, keyed by their path in the region's directory.</summary>
     public IReadOnlyDictionary<string, string> Build(string role)
     {
@@ -38,17 +40,16 @@ internal sealed class HostFiles(RegionDescription region, RegionSecrets secrets,
     {
         RegionSecrets.RabbitUserName => RegionSecrets.User,
         HostSettings.CertificateName => secrets.Read(RegionAuthority.GetFileName(host)),
-        _ => secrets.Read(name),
+        _ => secrets.Export(name),
     };
 
     private (string Name, string Text)[] BuildQueue()
     {
-        const string Settings = "conf.d/20-millrace.conf";
         var settings = Samples.Read("rabbitmq.conf");
-        if (!region.UsesTls) return [(Settings, settings)];
+        if (!region.UsesTls) return [(RabbitSettings, settings)];
         return
         [
-            (Settings, $"{settings}\n{Samples.Read("rabbitmq-tls.conf")}"),
+            (RabbitSettings, $"{settings}\n{Samples.Read("rabbitmq-tls.conf")}"),
             ("rabbitmq-env.conf", Samples.Read("rabbitmq-env.conf")),
             ("nodes-tls.config", Samples.Read("nodes-tls.config")),
             (HostSettings.CertificateName, ReadSecret(HostSettings.CertificateName)),

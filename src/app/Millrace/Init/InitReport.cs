@@ -11,8 +11,12 @@ internal static class InitReport
             : $"{directory.FullPath}: wrote settings and secrets for {string.Join(", ", hosts)}");
         foreach (var file in changes.Kept)
             Console.Out.WriteLine($"kept: {file} was not overwritten; the updated version is in {file}.new");
-        foreach (var note in region.GetWarnings().Concat(directory.Own.GetWarnings(region)))
-            Console.Out.WriteLine("note: " + note);
+        string[] notes =
+        [
+            .. region.GetWarnings(), .. directory.GetSecrets(region).GetWarnings(),
+            .. directory.Own.GetWarnings(region),
+        ];
+        foreach (var note in notes) Console.Out.WriteLine("note: " + note);
         foreach (var step in isNew ? GetFirstSteps(directory, region) : GetNextSteps(changes))
             Console.Out.WriteLine("next: " + step);
     }
@@ -27,8 +31,6 @@ internal static class InitReport
 
     private static IEnumerable<string> GetNextSteps(RegionChanges changes)
     {
-        if (changes.NewRoles.Count > 0)
-            yield return $"install {string.Join(", ", changes.NewRoles)}; see docs/operate/regions.md";
         if (changes.SwitchesTls)
         {
             yield return "a running region cannot switch TLS one host at a time; follow 'Turn TLS on' in "
@@ -39,6 +41,9 @@ internal static class InitReport
             yield return $"if the region is running, run in its directory: . ./{ShellFiles.VariablesName} && deploy "
                 + string.Join(' ', changes.ChangedRoles);
         }
+        if (changes.NewRoles.Count > 0)
+            yield return $"install {string.Join(", ", changes.NewRoles)}; see docs/operate/regions.md";
+        if (changes.RemovedRoles.Count > 0) yield return $"stop {string.Join(", ", changes.RemovedRoles)}";
         if (HasChanged(changes, ProxyFiles.DirectoryName))
             yield return $"install the new files in {ProxyFiles.DirectoryName}/ on your reverse proxy";
     }

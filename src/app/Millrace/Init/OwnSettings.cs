@@ -1,5 +1,9 @@
+using System.CommandLine;
+using Millrace.Bills;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
+using Millrace.Imaging.Text;
+using Millrace.Roles;
 
 namespace Millrace.Init;
 
@@ -16,8 +20,10 @@ internal sealed class OwnSettings(string directory)
     // The description determines these values, and changes them with the hosts or with TLS.
     private static readonly string[] Connections =
     [
-        "--advertise", "--internal-urls", "--brokers", "--management", "--database", "--secret-file",
+        "--urls", "--advertise", "--internal-urls", "--brokers", "--management", "--database", "--secret-file",
         "--feed-secret-file", "Management:Store:Postgres", "Storage:S3:Endpoint", "Ledger:Dynamo:Endpoint",
+        "Edge:Internal:Certificate", "Edge:Internal:ClientAuthority", "Worker:Edges:CertificatePath",
+        "Worker:Edges:AuthorityPath", "Kestrel:Certificates:Default:Path", "Queue:Rabbit:CaFile",
     ];
 
     /// <summary>Returns the settings of a role on a host, in ascending order of precedence.</summary>
@@ -45,6 +51,7 @@ internal sealed class OwnSettings(string directory)
                 failures.AddRange(ValidateJson(path));
             }
         }
+        if (failures.Count == 0) failures.AddRange(ValidateEnvironment(region).Distinct());
         if (failures.Count > 0) throw new UsageException(failures);
     }
 
@@ -52,7 +59,7 @@ internal sealed class OwnSettings(string directory)
     public IEnumerable<string> GetWarnings(RegionDescription region) =>
         from name in GetNames(region)
         from setting in RoleFiles.Read(Path.Combine(directory, name))
-        where Connections.Contains(setting.Name, StringComparer.OrdinalIgnoreCase)
+        where Connections.Contains(GetKey(setting), StringComparer.OrdinalIgnoreCase)
         let file = name + (setting.Kind == SettingKind.Json ? ".json" : ".conf")
         select $"{DirectoryName}/{file} sets {setting.Name}, so the hosts and TLS of "
             + $"{RegionDirectory.DescriptionName} do not apply to it";
@@ -64,6 +71,38 @@ internal sealed class OwnSettings(string directory)
         var values = ConfiguredSetting.Read(configuration).Where(setting => setting.Value is not null);
         return Settings.Validate([.. values]);
     }
+
+    private IEnumerable<string> ValidateEnvironment(RegionDescription region) =>
+        from role in RegionDescription.MillraceRoles
+        let options = CreateCommand(role).Options.Select(option => option.Name).ToList()
+        from name in region.Hosts[role].SelectMany(host => GetNames(role, host)).Distinct()
+        let path = Path.Combine(directory, name + ".conf")
+        where File.Exists(path)
+        from setting in RoleFiles.ReadEnvironment(path)
+        from failure in setting.Kind == SettingKind.Option
+            ? ValidateOption(setting.Name, options, role, path)
+            : ValidateVariable(setting, path)
+        select failure;
+
+    private static IReadOnlyList<string> ValidateOption(string name, List<string> options, string role, string path) =>
+        options.Contains(name) ? [] : [$"{path}: '{role}' has no option {name}.{NearestName.Hint(name, options)}"];
+
+    private static IReadOnlyList<string> ValidateVariable(RoleSetting variable, string path) =>
+        GetKey(variable) == variable.Name
+            ? []
+            : Settings.Validate([new(GetKey(variable), variable.Value!.Trim('"', '\''), path, IsForUs: true)]);
+
+    // An environment variable separates the sections of a setting with two underscores.
+    private static string GetKey(RoleSetting setting) => setting.Name.Replace("__", ":", StringComparison.Ordinal);
+
+    private static Command CreateCommand(string role) => role switch
+    {
+        "edge" => EdgeCommand.Create(),
+        "worker" => WorkerCommand.Create(),
+        "webhooks" => WebhooksCommand.Create(),
+        "manage" => ManageCommand.Create(),
+        _ => BillCommand.Create(),
+    };
 
     private static List<string> GetNames(RegionDescription region) =>
     [

@@ -30,7 +30,7 @@ internal sealed class ProxyFiles(RegionDescription region, RegionSecrets secrets
         yield return Build("haproxy.cfg", HaProxyRoutes(), HaProxyServers());
         yield return Build("Caddyfile", CaddyRoutes(), []);
         if (secrets.ManagementAuthority is { } name)
-            yield return new($"{DirectoryName}/{AuthorityName}", secrets.Read(name));
+            yield return new($"{DirectoryName}/{AuthorityName}", secrets.Export(name));
     }
 
     private KeyValuePair<string, string> Build(string name, IEnumerable<string> routes, IEnumerable<string> servers)

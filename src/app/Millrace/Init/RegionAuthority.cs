@@ -5,10 +5,7 @@ using Millrace.Core.Certificates;
 
 namespace Millrace.Init;
 
-/// <summary>
-/// The certificate authority of a region, which issues a certificate to each host and one to the commands. The file of
-/// trusted roots can have several, of which the one that matches the key signs.
-/// </summary>
+/// <summary>The certificate authority of a region, which issues certificates to the hosts and the commands.</summary>
 internal sealed class RegionAuthority(RegionDescription region, RegionSecrets secrets, TimeProvider time)
 {
     /// <summary>The file name of the certificate that commands present to an edge's internal listener.</summary>
@@ -22,8 +19,6 @@ internal sealed class RegionAuthority(RegionDescription region, RegionSecrets se
     private static readonly Oid Server = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid Client = new("1.3.6.1.5.5.7.3.2");
 
-    private string RootsPath => secrets.GetPath(HostSettings.AuthorityName);
-
     /// <summary>Returns the name of the file that has a host's certificate and key.</summary>
     public static string GetFileName(string host) => $"host-{host}.pem";
 
@@ -32,49 +27,53 @@ internal sealed class RegionAuthority(RegionDescription region, RegionSecrets se
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
     public void Update(bool renews)
     {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var root = IsNew() ? CreateAuthority(key) : LoadAuthority(key, renews);
+        var files = region.GetHosts(RegionDescription.Roles).Select(host => (GetFileName(host), GetNames(host)));
+        foreach (var (file, names) in files.Append((AdminName, [])))
+        {
+            if (renews || !IsUsable(file, names)) secrets.Write(file, Issue(root, key, names));
+        }
+    }
+
+    // Running hosts would not trust an authority that silently replaced a lost one.
+    private bool IsNew()
+    {
+        if (secrets.Has(HostSettings.AuthorityName)) return false;
+        return !secrets.Has(AdminName) || secrets.Has(RegionSecrets.PreviousAuthorityName);
+    }
+
+    private X509Certificate2 CreateAuthority(ECDsa key)
+    {
+        secrets.Write(KeyName, key.ExportPkcs8PrivateKeyPem());
+        return IssueRoot(new($"CN=Millrace {region.Name} {RandomNumberGenerator.GetHexString(8)}"), key);
+    }
+
+    // A renewed root keeps its key and name, so hosts with old and new certificates trust each other.
+    private X509Certificate2 LoadAuthority(ECDsa key, bool renews)
+    {
+        var (certificate, privateKey) = (secrets.Read(HostSettings.AuthorityName), secrets.Read(KeyName));
         try
         {
-            using var key = LoadKey();
-            using var root = UpdateRoot(key, renews);
-            var files = region.GetHosts(RegionDescription.Roles).Select(host => (GetFileName(host), GetNames(host)));
-            foreach (var (file, names) in files.Append((AdminName, [])))
-            {
-                if (renews || !IsUsable(file, names)) secrets.Write(file, Issue(root, key, names));
-            }
+            key.ImportFromPem(privateKey);
+            var root = X509Certificate2.CreateFromPem(certificate, privateKey);
+            if (!renews) return root;
+            using (root) return IssueRoot(root.SubjectName, key);
         }
         catch (Exception exception) when (exception is CryptographicException or ArgumentException)
         {
             throw new InvalidDataException(
-                $"'{secrets.GetPath(KeyName)}' is not an ECDSA key, or a certificate beside it is damaged. Restore the "
-                + $"file, or delete it to get a new key or host certificate. {exception.Message}", exception);
+                $"'{secrets.GetPath(KeyName)}' is not the ECDSA key of {HostSettings.AuthorityName} beside it. Restore "
+                + "both files, or replace the authority as docs/operate/security.md describes.", exception);
         }
     }
 
-    private ECDsa LoadKey()
+    private X509Certificate2 IssueRoot(X500DistinguishedName name, ECDsa key)
     {
-        var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        if (secrets.Has(KeyName)) key.ImportFromPem(secrets.Read(KeyName));
-        else secrets.Write(KeyName, key.ExportPkcs8PrivateKeyPem());
-        return key;
-    }
-
-    // A renewed root keeps its key and name, so hosts with old and new certificates trust each other.
-    private X509Certificate2 UpdateRoot(ECDsa key, bool renews)
-    {
-        X509Certificate2Collection roots = [];
-        // Running hosts would not trust a root that silently replaced a lost one.
-        if (secrets.Has(HostSettings.AuthorityName) || secrets.Has(AdminName))
-            roots.ImportFromPem(secrets.Read(HostSettings.AuthorityName));
-        var publicKey = key.ExportSubjectPublicKeyInfo();
-        var current = roots.FirstOrDefault(one => one.PublicKey.ExportSubjectPublicKeyInfo().SequenceEqual(publicKey));
-        if (current is not null && !renews) return current;
-        var id = RandomNumberGenerator.GetHexString(8, lowercase: true);
-        var name = current?.SubjectName ?? new($"CN=Millrace {region.Name} {id}");
         var request = CreateRequest(name, key, X509KeyUsageFlags.KeyCertSign);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         var root = Sign(request, name, key);
-        var trusted = roots.Where(one => !ReferenceEquals(one, current)).Append(root);
-        secrets.Write(HostSettings.AuthorityName, string.Join('\n', trusted.Select(one => one.ExportCertificatePem())));
+        secrets.Write(HostSettings.AuthorityName, root.ExportCertificatePem());
         return root;
     }
 
@@ -91,9 +90,19 @@ internal sealed class RegionAuthority(RegionDescription region, RegionSecrets se
     private bool IsUsable(string file, string[] names)
     {
         if (!secrets.Has(file)) return false;
-        using var certificate = X509Certificate2.CreateFromPemFile(secrets.GetPath(file));
-        var error = PeerCertificates.FindError(certificate, null, CertificateFiles.LoadAuthorities(RootsPath));
-        return error is null && names.All(name => certificate.MatchesHostname(name, allowCommonName: false));
+        var trusted = CertificateFiles.LoadAuthorities(secrets.GetPath(HostSettings.AuthorityName));
+        try
+        {
+            trusted.CustomTrustStore.ImportFromPem(secrets.Export(HostSettings.AuthorityName));
+            using var certificate = X509Certificate2.CreateFromPemFile(secrets.GetPath(file));
+            var error = PeerCertificates.FindError(certificate, null, trusted);
+            return error is null && names.All(name => certificate.MatchesHostname(name, allowCommonName: false));
+        }
+        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
+        {
+            throw new InvalidDataException(
+                $"'{secrets.GetPath(file)}' is damaged. Delete it to get a new certificate.", exception);
+        }
     }
 
     /// <param name="names">The host's names, or none for the certificate of the commands.</param>

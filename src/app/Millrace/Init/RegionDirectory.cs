@@ -8,12 +8,13 @@ namespace Millrace.Init;
 /// <summary>What a run of <c>millrace init region</c> has changed.</summary>
 /// <param name="NewRoles">The roles that hosts did not have before, as <c>ROLE on HOST</c>.</param>
 /// <param name="ChangedRoles">The roles whose files have changed on a host that already had them.</param>
+/// <param name="RemovedRoles">The roles that hosts no longer have, as <c>ROLE on HOST</c>.</param>
 /// <param name="Written">The files that were written.</param>
 /// <param name="Kept">The proxy configurations that the operator has edited.</param>
 /// <param name="SwitchesTls">Whether TLS was turned on or off.</param>
 internal sealed record RegionChanges(
-    IReadOnlyList<string> NewRoles, IReadOnlyList<string> ChangedRoles, IReadOnlyList<string> Written,
-    IReadOnlyList<string> Kept, bool SwitchesTls);
+    IReadOnlyList<string> NewRoles, IReadOnlyList<string> ChangedRoles, IReadOnlyList<string> RemovedRoles,
+    IReadOnlyList<string> Written, IReadOnlyList<string> Kept, bool SwitchesTls);
 
 /// <summary>
 /// The setup directory of a region. The description, the secrets and the operator's settings are its inputs. All other
@@ -58,8 +59,16 @@ internal sealed class RegionDirectory(string path)
             $"region: The name of a region cannot change, because its usage is recorded under it. Use region={name}.");
     }
 
-    public void Save(RegionDescription region) =>
-        AtomicFile.Write(GetPath(DescriptionName), $"{Head}\n{region.Format()}", AtomicFile.Readable);
+    /// <summary>Writes the description, after the comments of the saved one.</summary>
+    public void Save(RegionDescription region)
+    {
+        var comments = Exists
+            ? File.ReadLines(GetPath(DescriptionName)).Select(line => line.Split('#', 2))
+                .Where(parts => parts.Length > 1).Select(parts => "#" + parts[1])
+            : [Head];
+        AtomicFile.Write(
+            GetPath(DescriptionName), string.Join('\n', comments.Append(region.Format())), AtomicFile.Readable);
+    }
 
     /// <summary>Creates the secrets and certificates that the region lacks.</summary>
     /// <param name="joinAuthority">The authority of the management service that the region joins, if given.</param>
@@ -70,7 +79,6 @@ internal sealed class RegionDirectory(string path)
         ChangedDirectories.CreateAndFlush(path, OwnerOnly);
         ChangedDirectories.CreateAndFlush(GetPath(RegionSecrets.DirectoryName), OwnerOnly);
         var secrets = GetSecrets(region);
-        secrets.SaveStoreKeys();
         if (!Exists) secrets.Create();
         if (authority is not null) secrets.Write(RegionSecrets.JoinAuthorityName, authority);
         if (region.UsesTls) new RegionAuthority(region, secrets, TimeProvider.System).Update(renews);
@@ -82,11 +90,15 @@ internal sealed class RegionDirectory(string path)
     {
         var secrets = GetSecrets(region);
         var generated = new GeneratedFiles(path);
+        var previous = generated.Previous.Select(Path.GetFileName).ToList();
+
+        // Without its credential, the region would silently return to the shared secret.
+        if (previous.Contains(RegionSecrets.FeedCredentialName)) secrets.Read(RegionSecrets.FeedCredentialName);
         var roles = (
             from role in RegionDescription.Roles
             from host in region.Hosts[role]
             let files = new HostFiles(region, secrets, Own, host).Build(role)
-            let isNew = files.Count > 0 && !IsConfigured(role, host)
+            let isNew = role != "database" && !File.Exists(GetPath(GetRoleFile(role, host)))
             select (Role: role, Host: host, Files: files, IsNew: isNew)).ToList();
         var all = roles.SelectMany(role => role.Files).DistinctBy(file => file.Key)
             .Concat(new ProxyFiles(region, secrets).Build()).Concat(new ShellFiles(region, secrets).Build());
@@ -94,20 +106,28 @@ internal sealed class RegionDirectory(string path)
         ChangedDirectories.CreateAndFlush(GetPath(OwnSettings.DirectoryName), OwnerOnly);
         if (!region.IsJoining && !File.Exists(GetPath(PlanName)))
             AtomicFile.Write(GetPath(PlanName), Samples.Read(PlanName), AtomicFile.Readable);
-        var hadTls = generated.Previous.Any(name => Path.GetFileName(name) == HostSettings.CertificateName);
+        var hadTls = previous.Count == 0 ? region.UsesTls : previous.Contains(HostSettings.CertificateName);
         var changed = roles.Where(role => !role.IsNew && role.Files.Keys.Any(written.Contains));
         return new(
             [.. roles.Where(role => role.IsNew).Select(role => $"{role.Role} on {role.Host}")],
-            [.. changed.Select(role => role.Role).Distinct()], written, kept, hadTls != region.UsesTls);
+            [.. changed.Select(role => role.Role).Distinct()], [.. FindRemovedRoles(region, generated.Previous)],
+            written, kept, hadTls != region.UsesTls);
     }
 
-    // Without TLS, a database has no files, so it counts as configured once the region is.
-    private bool IsConfigured(string role, string host) => Path.Exists(GetPath(role switch
+    private static IEnumerable<string> FindRemovedRoles(RegionDescription region, IEnumerable<string> previous) =>
+        from name in previous
+        let host = name.Split('/')[0]
+        from role in RegionDescription.Roles
+        where name == GetRoleFile(role, host) && !region.Hosts[role].Contains(host)
+        select $"{role} on {host}";
+
+    // Every host of a role has this file, except that a database has none without TLS.
+    private static string GetRoleFile(string role, string host) => role switch
     {
-        "database" => ShellFiles.VariablesName,
-        "queue" => $"{host}/rabbitmq",
+        "database" => $"{host}/postgres/tls.sql",
+        "queue" => $"{host}/rabbitmq/{HostFiles.RabbitSettings}",
         _ => $"{host}/millrace/{role}.conf",
-    }));
+    };
 
     // Copies only the certificates, because the file might also have a key.
     private static string ReadAuthority(FileInfo file)

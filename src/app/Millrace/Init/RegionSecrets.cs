@@ -34,7 +34,12 @@ internal sealed class RegionSecrets(string folder, RegionDescription region)
     /// <summary>The file name of the authority of the management service that the region has joined.</summary>
     public const string JoinAuthorityName = "management-authority.pem";
 
+    /// <summary>The file name of an authority that stays trusted while it is being replaced.</summary>
+    public const string PreviousAuthorityName = "previous-authority.pem";
+
     private const int Bytes = 32;
+    private const string CookieName = "erlang.cookie";
+    private const string SealName = "seal";
     private const string StoreKeysName = "store.keys";
     private const string KeyIdVariable = "AWS_ACCESS_KEY_ID";
     private const string KeyVariable = "AWS_SECRET_ACCESS_KEY";
@@ -63,6 +68,21 @@ internal sealed class RegionSecrets(string folder, RegionDescription region)
         : throw new InvalidDataException(
             $"The file '{GetPath(name)}' is missing or empty. Copy it from a host or from a backup.");
 
+    /// <summary>Returns the text of a file as hosts get it.</summary>
+    public string Export(string name) => name == HostSettings.AuthorityName && Has(PreviousAuthorityName)
+        ? $"{Read(name)}\n{Read(PreviousAuthorityName)}"
+        : Read(name);
+
+    /// <summary>Returns warnings about files that the generated ones do not depend on.</summary>
+    public IEnumerable<string> GetWarnings()
+    {
+        string[] needed = region.IsJoining ? [CookieName] : [CookieName, SealName];
+        foreach (var name in needed.Where(name => AtomicFile.Read(GetPath(name)) is null))
+            yield return $"{DirectoryName}/{name} is missing or empty; copy it from a host before you set up another";
+        if (Has(PreviousAuthorityName))
+            yield return $"{DirectoryName}/{PreviousAuthorityName} is still trusted; see docs/operate/security.md";
+    }
+
     public void Write(string name, string text) => AtomicFile.Write(GetPath(name), text, AtomicFile.OwnerOnly);
 
     /// <summary>
@@ -73,13 +93,14 @@ internal sealed class RegionSecrets(string folder, RegionDescription region)
         Has(StoreKeysName) ? RoleFiles.ReadEnvironment(GetPath(StoreKeysName)) : [];
 
     /// <summary>
-    /// Generates the secrets of a new region. If one is missing later, it is not generated again, because the running
-    /// hosts would not match it.
+    /// Generates the secrets of a new region, and saves the AWS credentials of the environment. If a secret is missing
+    /// later, it is not generated again, because the running hosts would not match it.
     /// </summary>
     public void Create()
     {
-        string[] names = [RegionName, RabbitName, "erlang.cookie"];
-        if (!region.IsJoining) names = [.. names, FeedSecretName, PostgresName, "seal"];
+        SaveStoreKeys();
+        string[] names = [RegionName, RabbitName, CookieName];
+        if (!region.IsJoining) names = [.. names, FeedSecretName, PostgresName, SealName];
         foreach (var name in names)
             WriteIfMissing(name, RandomNumberGenerator.GetHexString(2 * Bytes, lowercase: true));
         if (region.IsJoining) return;
@@ -90,8 +111,7 @@ internal sealed class RegionSecrets(string folder, RegionDescription region)
             """);
     }
 
-    /// <summary>Saves the AWS credentials of the environment, unless the region already has some.</summary>
-    public void SaveStoreKeys()
+    private void SaveStoreKeys()
     {
         var (id, key) = (ReadVariable(KeyIdVariable), ReadVariable(KeyVariable));
         if ((id is null) != (key is null))

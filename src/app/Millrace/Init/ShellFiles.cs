@@ -27,14 +27,14 @@ internal sealed class ShellFiles(RegionDescription region, RegionSecrets secrets
             Samples.Read("functions.sh"),
         ]));
         if (Authorities.Count > 0)
-            yield return new(AuthoritiesName, string.Join('\n', Authorities.Select(secrets.Read)));
+            yield return new(AuthoritiesName, string.Join('\n', Authorities.Select(secrets.Export)));
     }
 
     // The shell may have loaded the file of another region before.
     private static string Export(string name, bool isNeeded, string file) =>
         isNeeded ? $"export {name}=\"$PWD/{file}\"" : $"unset {name}";
 
-    private IEnumerable<(string Name, IEnumerable<string> Words)> GetVariables() =>
+    public IEnumerable<(string Name, IEnumerable<string> Words)> GetVariables() =>
     [
         .. RegionDescription.MillraceRoles.Select(role => (role, region.Hosts[role])),
         ("edge_first", region.Hosts["edge"].Take(1)),
