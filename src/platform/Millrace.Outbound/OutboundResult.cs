@@ -47,6 +47,9 @@ public sealed class OutboundResponse : IDisposable
         Content = content;
     }
 
+    /// <summary>The URL that has responded, as <see cref="OutboundCall.CreateRequest"/> received it.</summary>
+    public Uri Url => Message.RequestMessage!.RequestUri!;
+
     public HttpStatusCode Status => Message.StatusCode;
 
     public HttpResponseHeaders Headers => Message.Headers;

@@ -13,7 +13,7 @@ public sealed class RedirectLifetimeTests
     [InlineData(303, null, "public, max-age=3600")]
     [InlineData(307, "public", "public, max-age=3600")]
     [InlineData(302, "no-cache", "public, max-age=0")]
-    [InlineData(302, "no-store", "private, max-age=0")]
+    [InlineData(302, "no-store", "private, no-store")]
     [InlineData(302, "private", "private, max-age=3600")]
     [InlineData(302, "private, max-age=60", "private, max-age=60")]
     [InlineData(301, "max-age=60", "public, max-age=60")]
@@ -45,6 +45,21 @@ public sealed class RedirectLifetimeTests
         await using var edge = await StartAsync(setting.Length > 0 ? [(setting, "true")] : []);
 
         AssertHeader(expected, await edge.GetAsync(Redirect(edge, new([], redirect) { RedirectStatus = status }, 1)));
+    }
+
+    [Theory]
+    [InlineData("no-store", "private, no-store")]
+    [InlineData("private, max-age=60", "private, max-age=60")]
+    [InlineData("private", "private, max-age=31536000")]
+    [InlineData("max-age=60", Year)]
+    public async Task Get_WithAVersion_TreatsARedirectLikeTheSourceItself(string directives, string expected)
+    {
+        await using var edge = await StartAsync();
+        Redirect(edge, new([], directives), 1);
+        edge.Origin.Put("direct", OriginFile.Image(1, directives));
+
+        foreach (var name in (string[])["direct", "avatar"])
+            AssertHeader(expected, await edge.GetAsync(Url("w:20/cb:1", edge.Origin.Url(name))));
     }
 
     [Fact]

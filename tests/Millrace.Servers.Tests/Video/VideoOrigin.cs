@@ -18,6 +18,9 @@ internal sealed class VideoOrigin(string directory) : StubServer
     /// <summary>The path and the Range header of each request.</summary>
     public ConcurrentQueue<(string Path, string Range)> Requests { get; } = [];
 
+    /// <summary>The URL to which <c>/latest</c> redirects.</summary>
+    public string Latest { get; set; } = "";
+
     public static Task<VideoOrigin> StartAsync(string directory)
     {
         var origin = new VideoOrigin(directory);
@@ -28,6 +31,7 @@ internal sealed class VideoOrigin(string directory) : StubServer
     private Task RespondAsync(HttpContext context)
     {
         Requests.Enqueue((context.Request.Path, context.Request.Headers.Range.ToString()));
+        if (context.Request.Path == "/latest") return Results.Redirect(Latest).ExecuteAsync(context);
         var query = context.Request.QueryString.Value;
         context.Response.Headers.CacheControl = "max-age=3600";
         return Results.Stream(

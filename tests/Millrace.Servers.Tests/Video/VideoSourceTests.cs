@@ -72,6 +72,23 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
         }
     }
 
+    // The files have the same ETag, length and first bytes.
+    [Fact]
+    public async Task ImageUrl_WhenARedirectChanges_ConvertsAgainOnlyForAnotherVideo()
+    {
+        await server.RunFfmpegAsync("-i clip.mov -c copy -metadata title=a a.mov -c copy -metadata title=b b.mov");
+        List<string> statuses = [];
+
+        foreach (var target in (string[])["/a.mov", "/a.mov?signature=2", "/b.mov"])
+        {
+            server.Origin.Latest = target;
+            using var response = await Client.GetAsync($"/unsafe/vts:3/plain/{server.Origin.Address}/latest", Cancel);
+            statuses.Add(response.Headers.GetValues("Cache-Status").Single());
+        }
+
+        Assert.Equal(["Millrace; fwd=miss", "Millrace; fwd=stale; fwd-status=304", "Millrace; fwd=stale"], statuses);
+    }
+
     [Theory]
     [InlineData("msfs:80000/vts:5.9", "", HttpStatusCode.UnprocessableEntity)]
     [InlineData("msfs:1000000/vts:5.9/vtk:1", "%3Fwhole", HttpStatusCode.UnprocessableEntity)]

@@ -209,6 +209,7 @@ public sealed class HttpOriginTests
         });
         using var sources = new SourceHarness(origin);
         sources.Known = new() { Tag = "\"a\"", Lifetime = TimeSpan.FromHours(1), SaidAt = DateTimeOffset.UnixEpoch };
+        sources.Known = sources.Known with { UrlHash = SourceVersion.HashUrl(new(origin.Address + "/a")) };
 
         var (result, _) = await sources.FetchAsync("/a");
 

@@ -12,9 +12,9 @@ namespace Millrace.Edge.Delivery.Cache;
 /// </summary>
 internal sealed class KnownSources(PurgeLog purges)
 {
-    private const int RecordBytes = 768;
+    private const int RecordBytes = 896;
 
-    // Up to about 50,000 sources with typical URLs.
+    // Up to about 45,000 sources with typical URLs.
     private static readonly long BytesMax = ProcessMemory.Limit(48L << 20, divisor: 32);
 
     private readonly CacheIndex<(string Tenant, string Source, Guid? Version), KnownSource> _index = new();
@@ -50,5 +50,6 @@ internal sealed record KnownSource(SourceVersion Version, byte[] Hash, ImageHead
     /// <summary>The <see cref="Urls.ImageUrl.SourceStamp"/> of the request that caused the last check.</summary>
     [JsonIgnore] public string? Stamp { get; init; }
 
-    public bool HasSameContent(KnownSource other) => Hash.AsSpan().SequenceEqual(other.Hash);
+    public bool HasSameContent(KnownSource other) => Hash.AsSpan().SequenceEqual(other.Hash)
+        || (Version.ExcerptHash is { } excerpt && excerpt == other.Version.ExcerptHash);
 }

@@ -32,8 +32,10 @@ internal static class CachingHeaders
         ImageServingOptions options, DateTimeOffset now)
     {
         SetLifetime(headers, request, source, status, options, now);
-        var isRedirectPrivate = source.Redirects.HasFlag(RedirectTraits.Private) && !IgnoresPrivate(request, options);
-        if (request.Url.IsPrivate || isRedirectPrivate)
+        var isRedirectPrivate = IsRedirectPrivate(request, source, options);
+        if (isRedirectPrivate && source.Redirects.HasFlag(RedirectTraits.NoStore))
+            headers.CacheControl = "private, no-store";
+        else if (request.Url.IsPrivate || isRedirectPrivate)
             headers.CacheControl = MakePrivate(headers.CacheControl.ToString());
     }
 
@@ -61,6 +63,7 @@ internal static class CachingHeaders
         {
             var visible = IgnoresOrigin(request, source, options) ? SourceVersion.None : source;
             var lifetime = ClientLifetime.Choose(request, visible, options, now).Cap(remaining);
+            if (IsRedirectPrivate(request, source, options)) lifetime = lifetime.Cap(source.RedirectLifetime);
             headers.CacheControl = GetOwnHeader(CacheDirectives.Parse(visible.CacheControl), status, lifetime);
         }
     }
@@ -78,6 +81,9 @@ internal static class CachingHeaders
         headers.CacheControl = ttl > TimeSpan.Zero ? Format("public, max-age", ToSeconds(ttl)) : "no-store";
         if (ttl > TimeSpan.Zero) headers["Fallback-Image"] = "1";
     }
+
+    private static bool IsRedirectPrivate(ImageRequest request, SourceVersion source, ImageServingOptions options) =>
+        source.Redirects.HasFlag(RedirectTraits.Private) && !IgnoresPrivate(request, options);
 
     private static bool IgnoresOrigin(ImageRequest request, SourceVersion source, ImageServingOptions options) =>
         IgnoresPrivate(request, options) && !CacheDirectives.Parse(source.CacheControl).IsStorable;

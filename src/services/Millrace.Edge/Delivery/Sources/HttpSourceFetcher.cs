@@ -32,7 +32,8 @@ internal sealed class HttpSourceFetcher(
         var now = time.GetUtcNow();
         var version = SourceVersionReader.Read(response, now);
         foreach (var redirect in sent.Redirects) version = SourceVersionReader.AddRedirect(version, redirect, now);
-        if (response.Status == HttpStatusCode.NotModified && fetch.Read.Known is { CanBeAskedFor: true } known)
+        var known = fetch.Read.Known;
+        if (response.Status == HttpStatusCode.NotModified && known.HasValidatorFor(response.Url))
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
         if (!IsWholeFile(response) && !IsRequestedRange(response, fetch.Read)) return FromStatus((int)response.Status);
         var outcome = await ReadAsync(fetch, response, version, cancellationToken);
@@ -81,8 +82,11 @@ internal sealed class HttpSourceFetcher(
         var request = new HttpRequestMessage(HttpMethod.Get, url);
         request.Headers.Accept.ParseAdd("image/*, */*;q=0.1");
         request.Headers.TryAddWithoutValidation("User-Agent", options.Value.UserAgent);
-        if (read.Known.Tag is { } tag) request.Headers.TryAddWithoutValidation("If-None-Match", tag);
-        request.Headers.IfModifiedSince = read.Known.LastModified;
+        if (read.Known.HasValidatorFor(url))
+        {
+            if (read.Known.Tag is { } tag) request.Headers.TryAddWithoutValidation("If-None-Match", tag);
+            request.Headers.IfModifiedSince = read.Known.ModifiedAt;
+        }
         if (read.Range is var (offset, length)) request.Headers.Range = new(offset, offset + length - 1);
         if (origin?.Covers(url) == true) origin.AddTo(request.Headers);
         return request;

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Serialization;
 
 namespace Millrace.Edge.Delivery.Sources;
@@ -13,6 +15,15 @@ internal sealed record SourceVersion
 
     /// <summary>The source's modification time, or null if it is unknown.</summary>
     public DateTimeOffset? ModifiedAt { get; init; }
+
+    /// <summary>
+    /// Identifies the URL that sent the validators, which is the last one if the source redirects. Null if the source
+    /// is not on the web, or if release 0.7 or earlier stored the version.
+    /// </summary>
+    public string? UrlHash { get; init; }
+
+    /// <summary>The hash of the excerpt that was read of a video behind a redirect, or null.</summary>
+    public string? ExcerptHash { get; init; }
 
     /// <summary>The raw text of the source's Cache-Control header, which may be malformed. Null if absent.</summary>
     public string? CacheControl { get; init; }
@@ -34,17 +45,24 @@ internal sealed record SourceVersion
     /// <summary>The media type that the source declares, or null if there is none.</summary>
     public string? MediaType { get; init; }
 
-    /// <summary>The time for conditional requests, or null. A redirect can change to an older file.</summary>
     [JsonIgnore]
-    public DateTimeOffset? LastModified => Redirects.HasFlag(RedirectTraits.Temporary) ? null : ModifiedAt;
+    public bool IsRedirected => Redirects.HasFlag(RedirectTraits.Followed);
 
-    /// <summary>Whether the version has a validator for a conditional request.</summary>
-    public bool CanBeAskedFor => Tag is not null || LastModified is not null;
+    /// <summary>The time for clients' conditional requests, or null. A redirect can change to an older file.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? LastModified => IsRedirected ? null : ModifiedAt;
 
     /// <summary>Whether the source or a redirect to it must stay out of the caches in front of the edge.</summary>
     [JsonIgnore]
     public bool IsPrivate =>
         Redirects.HasFlag(RedirectTraits.Private) || !CacheDirectives.Parse(CacheControl).IsStorable;
+
+    /// <summary>Returns a <see cref="UrlHash"/>. The URL itself can be long, and can contain a signature.</summary>
+    public static string HashUrl(Uri url) =>
+        Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(url.OriginalString)));
+
+    /// <summary>Returns whether the version has a validator from this URL. Other files can have the same one.</summary>
+    public bool HasValidatorFor(Uri url) => (Tag is not null || ModifiedAt is not null) && UrlHash == HashUrl(url);
 }
 
 /// <summary>The properties of a redirect that affect caching. The numeric values are stored.</summary>
@@ -53,12 +71,15 @@ internal enum RedirectTraits
 {
     None = 0,
 
-    /// <summary>The status is 302, 303 or 307.</summary>
-    Temporary = 1,
+    /// <summary>Every redirect has this trait.</summary>
+    Followed = 1,
 
     /// <summary>The redirect is temporary, and does not say how long it stays valid.</summary>
     WithoutLifetime = 2,
 
     /// <summary>The redirect has <c>private</c> or <c>no-store</c>.</summary>
     Private = 4,
+
+    /// <summary>The redirect has <c>no-store</c>.</summary>
+    NoStore = 8,
 }

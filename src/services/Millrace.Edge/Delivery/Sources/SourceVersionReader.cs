@@ -14,6 +14,7 @@ internal static class SourceVersionReader
     {
         Tag = AsciiOrNull(response.Headers.ETag?.ToString()),
         ModifiedAt = response.ContentHeaders.LastModified,
+        UrlHash = SourceVersion.HashUrl(response.Url),
         CacheControl = ReadCacheControl(response),
         Lifetime = ReadLifetime(response, now),
         SaidAt = now - (response.Headers.Age ?? TimeSpan.Zero),
@@ -29,10 +30,10 @@ internal static class SourceVersionReader
             ? TimeSpan.Zero
             : directives.SharedMaxAge ?? directives.MaxAge ?? stated.Lifetime;
         var isTemporary = redirect.Status is not (HttpStatusCode.MovedPermanently or HttpStatusCode.PermanentRedirect);
-        var traits = target.Redirects;
-        if (isTemporary) traits |= RedirectTraits.Temporary;
+        var traits = target.Redirects | RedirectTraits.Followed;
         if (isTemporary && lifetime is null) traits |= RedirectTraits.WithoutLifetime;
         if (!directives.IsStorable) traits |= RedirectTraits.Private;
+        if (directives.NoStore) traits |= RedirectTraits.NoStore;
 
         // The redirect and its target can have spent different times in caches.
         var rebased = stated.SaidAt + lifetime - target.SaidAt;

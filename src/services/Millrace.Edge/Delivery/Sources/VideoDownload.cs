@@ -100,11 +100,18 @@ internal sealed class VideoDownload
         using var content = new MemoryStream(excerpt);
         var result = await (read with { Stills = [] }).ReadBodyAsync(
             content, excerpt.Length, head.Version, cancellationToken);
+        if (result is not SourceFetchResult.Fetched fetched) return result;
+
         // The excerpts for different times must count as the same source.
         var version = FormattableString.Invariant($"{head.Length} {head.Version.Tag} {head.Version.ModifiedAt:O}");
-        return result is SourceFetchResult.Fetched fetched
-            ? fetched with { Identity = SHA256.HashData([.. head.Bytes, .. Encoding.UTF8.GetBytes(version)]) }
-            : result;
+        if (head.Version.IsRedirected)
+        {
+            // Validators identify a file only at one URL. At another, only an equal excerpt shows that it is the same.
+            version += head.Version.UrlHash;
+            var excerptHash = Convert.ToBase64String(fetched.Upload.SourceHash);
+            fetched = fetched with { Version = head.Version with { ExcerptHash = excerptHash } };
+        }
+        return fetched with { Identity = SHA256.HashData([.. head.Bytes, .. Encoding.UTF8.GetBytes(version)]) };
     }
 
     private static SourceFetchResult.Failed ExceedsBudget(SourceRead read) => TooManyBytes(
