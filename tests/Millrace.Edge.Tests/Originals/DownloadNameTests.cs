@@ -22,6 +22,21 @@ public sealed class DownloadNameTests
     }
 
     [Theory]
+    [InlineData("v1.2 final", "v1.2 final.png")]
+    [InlineData("v1.2", "v1.2.png")]
+    [InlineData("jane.doe", "jane.doe.png")]
+    [InlineData("v1.2.JPG", "v1.2.png")]
+    public async Task Get_OfAnOriginalWithADot_LosesOnlyAnExtension(string name, string expected)
+    {
+        await using var server = await OriginalsServer.StartAsync();
+        await server.PutAsync(Uri.EscapeDataString(name), 1);
+
+        var reply = await server.ViewAsync(Uri.EscapeDataString(name), "att:1");
+
+        Assert.Equal($"attachment; filename=\"{expected}\"", reply.Header("Content-Disposition"));
+    }
+
+    [Theory]
     [InlineData("https://example.com/a/Invoice%20%2312.jpg?b=c/d.jpg#e", "Invoice #12.jpg")]
     [InlineData("https://example.com?a/b", "image")]
     [InlineData("local:///a/Invoice #12.jpg", "Invoice #12.jpg")]

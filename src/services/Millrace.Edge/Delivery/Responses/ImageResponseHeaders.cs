@@ -94,10 +94,8 @@ internal static class ImageResponseHeaders
 
     private static string GetContentDisposition(ImageRequest request, ImageFormat? format)
     {
-        var original = SourceFileName.Get(request.Url.Source);
-        var dot = original.LastIndexOf('.');
-        var name = (request.Url.FileName ?? (dot > 0 ? original[..dot] : original))
-            + (format?.Extension() ?? (dot > 0 ? original[dot..] : ""));
+        var (stem, extension) = SourceFileName.Split(request.Url.Source);
+        var name = (request.Url.FileName ?? stem) + (format?.Extension() ?? extension);
         var kind = request.Url.IsAttachment ? "attachment" : "inline";
         if (!name.Any(NeedsEscaping)) return $"{kind}; filename=\"{name}\"";
         var ascii = string.Concat(name.Select(letter => NeedsEscaping(letter) ? '_' : letter));
