@@ -62,8 +62,8 @@ internal static class CachingHeaders
         else
         {
             var visible = IgnoresOrigin(request, source, options) ? SourceVersion.None : source;
-            var lifetime = ClientLifetime.Choose(request, visible, options, now).Cap(remaining);
-            if (IsRedirectPrivate(request, source, options)) lifetime = lifetime.Cap(source.RedirectLifetime);
+            var lifetime = ClientLifetime.Choose(request, visible, options, now)
+                .Cap(remaining).Cap(GetPrivateRedirectMax(request, source, options));
             headers.CacheControl = GetOwnHeader(CacheDirectives.Parse(visible.CacheControl), status, lifetime);
         }
     }
@@ -84,6 +84,11 @@ internal static class CachingHeaders
 
     private static bool IsRedirectPrivate(ImageRequest request, SourceVersion source, ImageServingOptions options) =>
         source.Redirects.HasFlag(RedirectTraits.Private) && !IgnoresPrivate(request, options);
+
+    // As for a private source, neither a version nor a setting extends the lifetime.
+    private static TimeSpan? GetPrivateRedirectMax(
+        ImageRequest request, SourceVersion source, ImageServingOptions options) =>
+        IsRedirectPrivate(request, source, options) ? source.RedirectLifetime : null;
 
     private static bool IgnoresOrigin(ImageRequest request, SourceVersion source, ImageServingOptions options) =>
         IgnoresPrivate(request, options) && !CacheDirectives.Parse(source.CacheControl).IsStorable;
