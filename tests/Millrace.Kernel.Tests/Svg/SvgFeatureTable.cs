@@ -35,7 +35,13 @@ internal static class SvgFeatureTable
         Same     thin      marker-start: url(#dot)
         Same     overlap   mix-blend-mode: difference
         Same     rect      opacity: 0%
-        Style    rect      opacity: calc(1 - 1)
+        Same     rect      opacity: calc(1 - 1)
+        Same     rect      opacity: clamp(0, (3 - 1) / 4 - .1 * 2, 1)
+        Rejected rect      opacity: calc(sin(0))
+        Same     rect      fill-opacity: min(20%, 90%)
+        Same     line      stroke-opacity: calc(-1)
+        Same     gradient  stop-opacity: calc(0)
+        Same     flood     flood-opacity: max(.1, .3)
         Same     viewport  overflow: visible
         Same     stroked   paint-order: stroke
         Inert    rect      pointer-events: none
@@ -68,7 +74,13 @@ internal static class SvgFeatureTable
         Same     rect      y: 40px
         Same     rect      width: 20px
         Same     rect      height: 20px
-        Rejected bare      width: calc(100% - 50px)
+        Same     bare      width: calc(100% - 50px)
+        Same     rect      height: calc(50vh - 1em)
+        Same     circle    r: calc(10% + 2px)
+        Same     ellipse   rx: min(10px, 50%)
+        Same     rect      x: calc(100% - 60px)
+        Same     line      stroke-width: calc(2px * 2)
+        Same     text      font-size: calc(50% + 4px)
         Same     path      d: path('M10 10H90V70Z')
         Same     rect      transform: translate(30px, 10px)
         Same     rect      transform: translate(25%, 10%)

@@ -43,6 +43,18 @@ public sealed class SvgFeatureTests(Kernels kernels)
         ["clipped root"] = "<style>svg{clip-path:circle(30px)}</style><rect width='160' height='80'/>",
         ["screen"] = $"<style>@media screen and (min-width:100px){{.a{{display:none}}}}</style>{Rect}",
         ["small screen"] = $"<style>@media (max-width:100px){{.a{{display:none}}}}</style>{Rect}",
+        ["empty fallback size"] = $"<style>.a{{width:0;width:calc(100% - 80px)}}</style>{Rect}",
+        ["opacity with a variable"] = $"<style>.a{{--on:1;opacity:calc(1 - var(--on))}}</style>{Rect}",
+        ["opacity for an attribute"] = $"<style>[class=a]{{opacity:calc(0)}}</style>{Rect}",
+        ["any width"] = HideIf("@media (min-width:0)"),
+        ["range"] = HideIf("@media (100px &lt; width &lt;= 10em)"),
+        ["other range"] = HideIf("@media (height > 80px)"),
+        ["landscape"] = HideIf("@media (orientation: landscape) and (min-aspect-ratio: 3 / 2)"),
+        ["negation"] = HideIf("@media not print"),
+        ["other devices"] = HideIf("@media tv, (min-resolution:2dppx), (-webkit-min-device-pixel-ratio:1.5)"),
+        ["preferences"] = HideIf("@media (prefers-reduced-motion) or (prefers-contrast:more)"),
+        ["old browsers"] = HideIf("@supports not (fill:red)"),
+        ["nested condition"] = $"<style>.a{{@media screen{{display:none}}}}</style>{Rect}",
         ["light theme"] = $"<style>.a{{fill:#fff}}@media(prefers-color-scheme:light){{.a{{fill:blue}}}}</style>{Rect}",
         ["layer"] = $"<style>@layer x{{@supports (fill:red){{.a{{display:none}}}}}}</style>{Rect}",
         ["shortened label"] = Label("Do not deploy on Friday", "Do not deploy on Fri..."),
@@ -140,6 +152,8 @@ public sealed class SvgFeatureTests(Kernels kernels)
         await kernels.ConvertAsync(svg, "on-damage=keep");
         await kernels.ConvertAsync(svg, "format=svg");
     }
+
+    private static string HideIf(string condition) => $"<style>{condition}{{.a{{display:none}}}}</style>{Rect}";
 
     // This is how draw.io exports a label.
     private static string Label(string html, string fallback) =>

@@ -13,6 +13,7 @@ public sealed class SvgOmissionTests(Kernels kernels)
     private const string Html = $"<foreignObject {Box}><div xmlns='http://www.w3.org/1999/xhtml'";
     private const string Label = $"{Html}><b>Label</b></div></foreignObject>";
     private const string Link = $"<image {Box} href='photo.png'/>";
+    private const string Shapes = $"<rect {Box}/><rect class='a' width='40' height='40' fill='red'/>";
 
     private static readonly byte[] Photo = Raster.Noise(96, 48).Encode(MagickFormat.Jpeg);
 
@@ -24,7 +25,16 @@ public sealed class SvgOmissionTests(Kernels kernels)
         ["label without a fallback"] = (Create($"<switch>{Label}</switch>"), "foreignObject"),
         ["placeholder"] = (Create($"<switch>{Label}<text>[Not supported by viewer]</text></switch>"), "foreignObject"),
         ["blank"] = (Create("<rect height='48' style='width:50vw'/>"), "blank"),
-        ["computed size"] = (Create("<rect height='48' style='width:calc(100% - 20px)'/>"), "calc()"),
+        ["computed size"] = (Create("<rect height='48' style='width:calc(9px * exp(1))'/>"), "calc()"),
+        ["empty fallback size"] = (Styled(".a{width:0;width:calc(9px * exp(1))}", Shapes), "calc()"),
+        ["size for an attribute"] = (Styled(".a{width:0}[class=a]{width:calc(9px)}", Shapes), "calc()"),
+        ["computed opacity"] = (Styled(".a{opacity:0;opacity:cos(0)}", Shapes), "opacity"),
+        ["opacity for an attribute"] = (Styled("[class=a]{opacity:sin(0)}", Shapes), "opacity"),
+        ["hidden on some devices"] = (Styled("@media (hover){.a{display:none}}", Shapes), "@media"),
+        ["transparent on some devices"] = (Styled(".a{@media (pointer:fine){opacity:0.0}}", Shapes), "@media"),
+        ["shown on some devices"] =
+            (Styled(".a{visibility:hidden}@media (hover){.a{visibility:visible}}", Shapes), "@media"),
+        ["sheet for some devices"] = (Create($"<style media='(hover)'>.a{{display:none}}</style>{Shapes}"), "@media"),
         ["HTML background"] = (Create($"{Html} style='height:9px;background:red'/></foreignObject>"), "foreignObject"),
         ["stroke color"] = (Create($"<rect {Box} fill='none' stroke='oklch(60% .2 30)'/>"), "oklch"),
         ["path data"] = (Styled("[id=a]{d:path('M0 0H96V48Z')}", "<path id='a'/>"), "property d"),
@@ -46,6 +56,11 @@ public sealed class SvgOmissionTests(Kernels kernels)
         ["beside the page"] = Create($"{Curve}<g transform='translate(200)'>{Arc}{Link}</g>"),
         ["covered template"] = Create($"{Link}<rect {Box} fill='red'/>"),
         ["empty text"] = Create($"{Curve}<text><textPath href='#p'> </textPath></text>"),
+        ["fallback size"] = Styled(".a{width:calc(40px * exp(0))}", Shapes),
+        ["invalid size"] = Styled(".a{width:calc(100% - 20)}", Shapes),
+        ["opacity of a covered shape"] = Styled(".a{opacity:sin(0)}", $"{Shapes}<rect {Box}/>"),
+        ["condition without an effect"] = Styled("@media (hover){.b{display:none}.a{display:block;opacity:1}}", Shapes),
+        ["condition of a covered shape"] = Styled("@media (hover){.a{display:none}}", $"{Shapes}<rect {Box}/>"),
         ["fallback color"] = Create($"<rect {Box} fill='red' style='fill:color(display-p3 .92 .2 .14)'/>"),
     };
 

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Millrace.Imaging.Formats.Svg;
 using Millrace.Imaging.Svg.Css;
 
@@ -8,17 +7,43 @@ namespace Millrace.Imaging.Svg;
 /// Decides the conditional rules of a style sheet, which librsvg ignores, like a browser with default settings that
 /// shows the drawing at its own size. Rules with other conditions remain.
 /// </summary>
-internal static partial class SvgConditions
+internal static class SvgConditions
 {
-    private static readonly string[] Active = ["screen", "all", "light", "no-preference"];
-    private static readonly string[] Inactive = ["dark", "print", "reduce", "active"];
+    private static readonly HashSet<string> Conditions = CssText.CreateSet("media supports container scope");
 
     public static void Apply(SvgElement sheet, SvgSize size)
     {
-        var css = MatchesMedia(sheet.Get("media"), size) == false ? "" : sheet.Text;
+        var media = sheet.Get("media");
+        var css = SvgMediaQueries.Match(media, size) switch
+        {
+            true => sheet.Text,
+            false => "",
+            null => $"@media {media}{{{sheet.Text}}}",
+        };
         sheet.Children.Clear();
         sheet.Children.Add(css.Contains('@') ? string.Concat(Flatten(CssParser.Parse(css), size)) : css);
     }
+
+    /// <summary>Returns the style rules under the conditions that <see cref="Apply"/> has left.</summary>
+    public static List<CssItem> FindUndecided(List<SvgElement> elements) =>
+    [
+        .. elements.Where(element => element.Name == "style")
+            .SelectMany(sheet => FindUndecided(CssParser.Parse(sheet.Text), selector: null, isConditional: false)),
+    ];
+
+    private static IEnumerable<CssItem> FindUndecided(List<CssItem> items, string? selector, bool isConditional)
+    {
+        if (isConditional && selector is not null) yield return new(selector, items);
+        foreach (var item in items.Where(each => each.IsStyleRule || IsCondition(each)))
+        {
+            var inner = item.IsStyleRule ? item.Text : selector;
+            foreach (var rule in FindUndecided(item.Block!, inner, isConditional || !item.IsStyleRule))
+                yield return rule;
+        }
+    }
+
+    private static bool IsCondition(CssItem item) =>
+        item.Block is not null && Conditions.Contains(CssText.FindAtRules(item.Text).First());
 
     // Rules in layers have the lowest priority. An empty layer remains for the warning, because order is not all.
     private static IEnumerable<CssItem> Flatten(List<CssItem> items, SvgSize size) =>
@@ -27,6 +52,7 @@ internal static partial class SvgConditions
             true when IsLayer(item) => Flatten(item.Block!, size).Append(item with { Block = [] }),
             true => Flatten(item.Block!, size),
             false => [],
+            null when item.Block is not null => [item with { Block = [.. Flatten(item.Block, size)] }],
             null => [item],
         });
 
@@ -36,33 +62,16 @@ internal static partial class SvgConditions
     {
         if (item.Block is null) return null;
         if (IsLayer(item)) return true;
-        if (item.Text.StartsWith("@media", StringComparison.Ordinal)) return MatchesMedia(item.Text[6..], size);
-        var isSupported = item.Text.StartsWith("@supports", StringComparison.Ordinal)
-            && !item.Text.Contains("not", StringComparison.Ordinal) && !SvgFeatures.HasUnsupportedFunction(item.Text);
-        return isSupported ? true : null;
+        if (item.Text.StartsWith("@media", StringComparison.Ordinal))
+            return SvgMediaQueries.Match(item.Text[6..], size);
+        return item.Text.StartsWith("@supports", StringComparison.Ordinal) ? IsSupported(item.Text[9..].Trim()) : null;
     }
 
-    private static bool? MatchesMedia(string queries, SvgSize size) => queries.ToLowerInvariant().Split(',')
-        .Select(query => query.Split(" and ").Aggregate((bool?)true, (all, term) => all & MatchesTerm(term, size)))
-        .Aggregate((any, each) => any | each);
-
-    private static bool? MatchesTerm(string term, SvgSize size)
+    // Browsers support whatever style sheets test for, but only some have the properties of another vendor.
+    private static bool? IsSupported(string test)
     {
-        var parts = Term().Match(term).Groups;
-        var (feature, value) = (parts["feature"].Value, parts["value"].Value);
-        if (Active.Contains(value)) return true;
-        if (Inactive.Contains(value)) return false;
-        if (SvgSize.ParseLength(value) is not { } limit) return null;
-        return feature switch
-        {
-            "min-width" => size.Width >= limit,
-            "max-width" => size.Width <= limit,
-            "min-height" => size.Height >= limit,
-            "max-height" => size.Height <= limit,
-            _ => null,
-        };
+        var isNegated = test.StartsWith("not ", StringComparison.Ordinal);
+        if (isNegated) return test.Contains("(-", StringComparison.Ordinal) ? null : false;
+        return test.Contains("not", StringComparison.Ordinal) || SvgFeatures.HasUnsupportedFunction(test) ? null : true;
     }
-
-    [GeneratedRegex(@"^(?>\s*)(?:only )?\(?(?>\s*)(?:(?<feature>[a-z-]+)\s*:\s*)?(?<value>[\w.-]+)(?>\s*)\)?\s*$")]
-    private static partial Regex Term();
 }

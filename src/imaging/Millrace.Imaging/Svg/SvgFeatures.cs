@@ -29,8 +29,6 @@ internal sealed partial class SvgFeatures
         font-variant-numeric text-decoration-style text-orientation
         """);
 
-    private static readonly HashSet<string> Hiding = CssText.CreateSet("display:none visibility:hidden opacity:0");
-
     private static readonly HashSet<string> NeutralValues =
         CssText.CreateSet("none normal auto 0 0px inherit initial view-box solid mixed ltr");
 
@@ -48,6 +46,7 @@ internal sealed partial class SvgFeatures
     private static readonly HashSet<string> DefaultOrigins = ["0", "0 0", "0px 0px", "0% 0%", "top left", "left top"];
 
     private readonly HashSet<string> _used = [];
+    private readonly HashSet<string> _computed = [];
 
     /// <summary>Whether a rule that librsvg ignores would hide elements.</summary>
     public bool HasIgnoredHidingRule { get; private set; }
@@ -64,6 +63,9 @@ internal sealed partial class SvgFeatures
         }
         return false;
     }
+
+    /// <summary>Returns whether <see cref="FindUnsupported"/> has seen a function as a property's value.</summary>
+    public bool Computes(string property) => _computed.Contains(property);
 
     public ImageWarnings FindUnsupported(SvgElement root) => Combine(root.Flatten().Select(element =>
         GetElementWarning(element)
@@ -133,21 +135,24 @@ internal sealed partial class SvgFeatures
     }
 
     private static bool Hides(CssItem rule) => !SvgSelector.NeedsState(rule.Text)
-        && CssDeclaration.From(rule.Block!).Any(each => Hiding.Contains($"{each.Name}:{each.Value}"));
+        && CssDeclaration.From(rule.Block!).Any(SvgVisibility.Hides);
 
     private ImageWarnings CheckProperty(CssDeclaration declaration)
     {
         var (name, value, _) = declaration;
         // A variable is checked where its value has been substituted.
         if (declaration.IsVariable) return ImageWarnings.None;
+        if (CssAliases.Opacities.Contains(name)) value = CssAliases.Resolve(declaration).Value;
+        if (CssMath.IsFunction(value)) _computed.Add(name);
         if (IsIgnoredValue(name, value)) return ImageWarnings.SvgCss;
         if (NeutralValues.Contains(value)) return ImageWarnings.None;
         if (name is not ("clip-path" or "mask") || !PlainReference().IsMatch(value)) _used.Add(name);
         if (CssText.HasExternalReference(value)) return ImageWarnings.SvgExternalReference;
-        var isUnsupported = Properties.Contains(name)
-            || HasUnsupportedFunction(value) || ViewportLength().IsMatch(value);
-        return isUnsupported ? ImageWarnings.SvgCss : ImageWarnings.None;
+        return IsUnsupported(name, value) ? ImageWarnings.SvgCss : ImageWarnings.None;
     }
+
+    private static bool IsUnsupported(string name, string value) =>
+        Properties.Contains(name) || HasUnsupportedFunction(value) || ViewportLength().IsMatch(value);
 
     private static bool IsIgnoredValue(string name, string value) => (name, value)
         is ("mix-blend-mode", CssAliases.PlusLighter) or ("color-interpolation", "linearRGB")

@@ -24,7 +24,14 @@ public sealed record SvgGap(SvgElement Element, string Reason, bool IsDrawn = fa
         "The SVG is blank without its animation or its unsupported CSS. Use attributes with plain values.";
 
     public const string Size =
-        "The SVG computes the size of a shape with calc() or a similar function. Use a plain length.";
+        "The SVG has a size with calc() or a similar function that cannot be computed. Use a plain length.";
+
+    public const string Opacity =
+        "The SVG has an opacity with a function that cannot be computed, such as sin(). Use a plain number.";
+
+    public const string Condition =
+        "The SVG hides or shows content under a condition that cannot be decided, such as @media (hover) or "
+        + "@container. Remove the condition.";
 
     public const string Transform =
         "The SVG has a transform that cannot be computed, such as matrix3d(), calc(), offset-path, or transform-box on "

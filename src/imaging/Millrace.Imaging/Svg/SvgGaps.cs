@@ -5,9 +5,7 @@ namespace Millrace.Imaging.Svg;
 /// <summary>Finds the elements whose content librsvg would leave out.</summary>
 internal static class SvgGaps
 {
-    public static readonly string[] Sizes = ["width", "height", "r"];
-
-    private static readonly string[] Computed = ["fill", "stroke", "stop-color", .. Sizes];
+    private static readonly string[] Paints = ["fill", "stroke", "stop-color"];
 
     public static IEnumerable<SvgGap> FindUnsupported(List<SvgElement> elements) =>
         from element in elements
@@ -15,21 +13,18 @@ internal static class SvgGaps
         where reason is not null
         select new SvgGap(element, reason);
 
-    /// <summary>Returns the elements that have a paint or a size for which no declared value is supported.</summary>
+    /// <summary>Returns the elements that have a paint for which no declared value is supported.</summary>
     public static List<SvgGap> FindUnpainted(List<SvgElement> elements, List<CssItem> rules, ref long budget)
     {
-        var cascade = new SvgCascade(rules, each => Computed.Contains(each.Name), ref budget);
+        var cascade = new SvgCascade(rules, each => Paints.Contains(each.Name), ref budget);
         List<SvgGap> gaps = [];
         foreach (var element in elements)
         {
-            var attributes = Computed.Where(element.Attributes.ContainsKey)
+            var attributes = Paints.Where(element.Attributes.ContainsKey)
                 .Select(name => new CssDeclaration(name, element.Get(name)));
-            var unsupported = cascade.Find(element, ref budget).Concat(attributes).GroupBy(each => each.Name)
-                .Where(values => values.All(each => SvgFeatures.HasUnsupportedFunction(each.Value)))
-                .Select(values => values.Key).ToList();
-            if (unsupported.Except(Sizes).Any()) gaps.Add(new(element, SvgGap.Color));
-            if (element.Name is "rect" or "circle" && unsupported.Intersect(Sizes).Any())
-                gaps.Add(new(element, SvgGap.Size));
+            var isUnpainted = cascade.Find(element, ref budget).Concat(attributes).GroupBy(each => each.Name)
+                .Any(values => values.All(each => SvgFeatures.HasUnsupportedFunction(each.Value)));
+            if (isUnpainted) gaps.Add(new(element, SvgGap.Color));
         }
         return gaps;
     }

@@ -40,6 +40,10 @@ public sealed partial class SvgNormalizer(ISvgFonts fonts)
         FindGaps(document, elements, rules);
 
         var styles = new SvgStyles(rules, size, _budget);
+        var visibility = new SvgVisibility(document, styles);
+        visibility.CheckConditions(elements, SvgConditions.FindUndecided(elements));
+        if (CssAliases.Opacities.Any(features.Computes)) visibility.CheckOpacities(elements, rules);
+        new SvgSizes(document, styles, features).Apply(elements);
         RewriteShapes(document, elements, features, styles);
         RewriteText(document, elements, features, styles);
         if (styles.Budget < 0 && _budget >= 0) _warnings |= ImageWarnings.SvgCss;

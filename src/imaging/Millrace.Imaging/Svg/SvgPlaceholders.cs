@@ -1,4 +1,5 @@
 using System.Text;
+using Millrace.Imaging.Svg.Css;
 
 namespace Millrace.Imaging.Svg;
 
@@ -9,6 +10,9 @@ namespace Millrace.Imaging.Svg;
 public sealed class SvgPlaceholders
 {
     private const string Mark = "data-millrace-gap";
+
+    // A hidden element must differ from this color, so it is one that backgrounds are unlikely to have.
+    private const string RareColor = "#815";
 
     private readonly SvgDocument _document;
     private readonly SvgElement _style;
@@ -30,11 +34,11 @@ public sealed class SvgPlaceholders
     /// <summary>Returns the document with the shapes for one reason in one of two states.</summary>
     public byte[] Paint(string reason, bool isWhite)
     {
-        var (marked, color) = ($"[{GetMark(reason)}]", isWhite ? "#fff" : "#000");
+        var (marked, color) = ($"[{GetMark(reason)}]", isWhite ? "#fff" : RareColor);
         var css = new StringBuilder(marked).Append('{');
         foreach (var property in (string[])["fill", "stroke", "stop-color", "flood-color"])
             css.Append(property).Append(':').Append(color).Append("!important;");
-        css.Append('}');
+        css.Append(isWhite ? "" : GetRevealingStyle(reason)).Append('}');
         // An element that is drawn can contain images and other colors, so it is hidden instead.
         var isDrawn = _document.Gaps.Exists(gap => gap.IsDrawn && gap.Reason == reason);
         if (isWhite && isDrawn) css.Append(marked).Append(',').Append(marked).Append(" *{visibility:hidden!important}");
@@ -43,6 +47,14 @@ public sealed class SvgPlaceholders
         return _document.ToBytes();
     }
 
+    // The element may be invisible only because of the gap.
+    private static string GetRevealingStyle(string reason) => reason switch
+    {
+        SvgGap.Condition => "display:inline!important;visibility:visible!important;opacity:1!important",
+        SvgGap.Opacity => string.Concat(CssAliases.Opacities.Select(name => name + ":1!important;")),
+        _ => "",
+    };
+
     private string GetMark(string reason) => FormattableString.Invariant($"{Mark}{Reasons.IndexOf(reason)}");
 
     private SvgElement Replace(SvgGap gap)
@@ -50,8 +62,8 @@ public sealed class SvgPlaceholders
         var element = gap.Element;
         // The wrong transform may have moved the element off the page.
         if (gap.Reason == SvgGap.Transform) element.Override("transform", element.Attributes["transform"] = "scale(1)");
-        if (gap.IsDrawn || gap.Reason == SvgGap.Color) return element;
         if (gap.Reason == SvgGap.Size) return Enlarge(element);
+        if (gap.IsDrawn || gap.Reason == SvgGap.Color) return element;
         if (gap.Reason == SvgGap.TextPath) return ReplaceText(element);
         element.Name = element.Name == "feImage" ? "feFlood" : "rect";
         element.Attributes.Remove("requiredExtensions");
@@ -62,7 +74,9 @@ public sealed class SvgPlaceholders
 
     private static SvgElement Enlarge(SvgElement shape)
     {
-        foreach (var size in SvgGaps.Sizes) shape.Override(size, "50%");
+        foreach (var size in SvgSizes.Extents) shape.Override(size, "50%");
+        shape.Override("font-size", "16px");
+        shape.Override("stroke-width", "1");
         return shape;
     }
 

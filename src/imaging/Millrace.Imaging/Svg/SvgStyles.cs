@@ -24,6 +24,8 @@ internal sealed class SvgStyles(List<CssItem> rules, SvgSize size, long budget)
     /// <summary>The remaining work. Once it is negative, rules are skipped and nothing more is rewritten.</summary>
     public long Budget => _budget;
 
+    public SvgSize Size => size;
+
     /// <summary>Deducts from the budget, and returns whether that was possible.</summary>
     public bool Spend(long cost) => (_budget -= cost) >= 0;
 
@@ -34,13 +36,30 @@ internal sealed class SvgStyles(List<CssItem> rules, SvgSize size, long budget)
     public string? Find(SvgElement element, string name)
     {
         if (_values.TryGetValue((element, name), out var known)) return known;
-        if (!_inline.TryGetValue(element, out var inline)) _inline[element] = inline = [.. element.Style];
-        var declared = GetCascade(name).Find(element, inline, ref _budget).SelectMany(Expand)
-            .LastOrDefault(each => each.Name == name).Value;
-        if (declared is null && !NoAttributes.Contains(name) && element.Attributes.TryGetValue(name, out var attribute))
-            declared = CssAliases.Resolve(new(name, attribute.Trim())).Value;
+        var declared = FindAll(element, name).LastOrDefault();
         return _values[(element, name)] = declared is "inherit" or "unset" ? null : declared;
     }
+
+    /// <summary>Returns the values that are declared for the element itself, in ascending priority.</summary>
+    public IEnumerable<string> FindAll(SvgElement element, string name)
+    {
+        if (!_inline.TryGetValue(element, out var inline)) _inline[element] = inline = [.. element.Style];
+        var declared = GetCascade(name).Find(element, inline, ref _budget).SelectMany(Expand)
+            .Where(each => each.Name == name).Select(each => each.Value);
+        if (NoAttributes.Contains(name) || !element.Attributes.TryGetValue(name, out var attribute)) return declared;
+        return declared.Prepend(CssAliases.Resolve(new(name, attribute.Trim())).Value);
+    }
+
+    /// <summary>Sets a property of an element, so that <see cref="Find"/> returns the new value.</summary>
+    public void Override(SvgElement element, string name, string value) =>
+        element.Override(name, _values[(element, name)] = value);
+
+    /// <summary>Selects some declarations of any rules for <see cref="Match"/>.</summary>
+    public SvgCascade Select(List<CssItem> candidates, Func<CssDeclaration, bool> isRelevant) =>
+        new(candidates, isRelevant, ref _budget);
+
+    /// <summary>Returns the selected declarations whose rules match an element.</summary>
+    public List<CssDeclaration> Match(SvgCascade cascade, SvgElement element) => cascade.Find(element, [], ref _budget);
 
     /// <summary>Returns the value of the element or of its nearest ancestor that has one, or null.</summary>
     public string? Inherit(SvgElement element, string name) =>
@@ -71,11 +90,17 @@ internal sealed class SvgStyles(List<CssItem> rules, SvgSize size, long budget)
     public float GetLength(SvgElement element, string text, float whole) =>
         ParseLength(text, whole, text.EndsWith("em", StringComparison.Ordinal) ? GetFontSize(element) : 0);
 
-    /// <summary>Returns the size to which the percentages of an element refer.</summary>
-    public Vector2 GetViewport(SvgElement element)
+    public SvgElement? FindViewportOwner(SvgElement element)
     {
         var owner = element.Parent;
         while (owner is { Name: not ("svg" or "symbol") } && Spend(1)) owner = owner.Parent;
+        return owner;
+    }
+
+    /// <summary>Returns the size to which the percentages of an element refer.</summary>
+    public Vector2 GetViewport(SvgElement element)
+    {
+        var owner = FindViewportOwner(element);
         if (SvgSize.ParseViewBox(owner?.Get("viewBox") ?? "") is [_, _, var width, var height])
             return new((float)width, (float)height);
         if (owner?.Parent is null) return new((float)size.Width, (float)size.Height);

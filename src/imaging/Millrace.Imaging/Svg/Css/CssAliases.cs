@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Millrace.Imaging.Svg.Css;
@@ -6,6 +7,9 @@ namespace Millrace.Imaging.Svg.Css;
 internal static partial class CssAliases
 {
     public const string PlusLighter = "plus-lighter";
+
+    public static readonly string[] Opacities =
+        ["opacity", "fill-opacity", "stroke-opacity", "stop-opacity", "flood-opacity"];
 
     private static readonly string[] Lines = ["underline", "overline", "line-through"];
 
@@ -56,8 +60,21 @@ internal static partial class CssAliases
             "font" or "font-family" => value.Replace("emoji", "unused", StringComparison.OrdinalIgnoreCase),
             // Some optimizers flatten a gradient completely, and browsers then paint its last color.
             "gradientTransform" when RightAngleSkew().IsMatch(value) => "scale(0.001)",
+            _ when Opacities.Contains(name) && CssMath.IsFunction(value) => ComputeOpacity(value),
             _ => ChooseLight(value),
         };
+    }
+
+    private static string ComputeOpacity(string function)
+    {
+        var opacity = CssMath.Evaluate(function, ParseFraction);
+        return float.IsNaN(opacity) ? function : FormattableString.Invariant($"{Math.Clamp(opacity, 0, 1)}");
+    }
+
+    private static float ParseFraction(string text)
+    {
+        if (!float.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number)) return float.NaN;
+        return text.EndsWith('%') ? number / 100 : number;
     }
 
     private static string ChooseLight(string value) =>
