@@ -19,6 +19,7 @@ internal sealed class ConvertKernels : IAsyncDisposable
 {
     private readonly KernelPoolOptions _options;
     private readonly ImageLimits _limits;
+    private readonly SemaphoreSlim _free;
     private KernelPool? _pool;
 
     /// <exception cref="UsageException">The number of kernels is out of range.</exception>
@@ -29,6 +30,7 @@ internal sealed class ConvertKernels : IAsyncDisposable
         var defaults = new KernelPoolOptions { Sandbox = arguments.Sandbox, Spares = 0 };
         var wanted = arguments.Kernels ?? defaults.KernelsMax;
         _options = defaults with { Kernels = Math.Min(inputs.Count, wanted) };
+        _free = new(Count);
 
         // Directories contribute no videos, so any video has been named explicitly.
         _limits = new ImageLimits { BytesMax = bytesMax, AllowVideo = inputs.Exists(IsVideoName) };
@@ -39,15 +41,36 @@ internal sealed class ConvertKernels : IAsyncDisposable
     /// <summary>Starts kernels for any image. Call this before converting several images.</summary>
     public Task StartAsync(CancellationToken cancellationToken) => StartAsync(_options, cancellationToken);
 
-    /// <summary>Returns the running pool, or starts one that can convert only this image.</summary>
-    public async Task<KernelPool> GetPoolAsync(
+    /// <summary>Unless the pool is running, starts one that can convert only this image.</summary>
+    public async Task PrepareAsync(
         byte[] source, IReadOnlyList<WorkItem> items, CancellationToken cancellationToken)
     {
         if (_pool is null) await StartAsync(_options.LimitFormats(FindFormats(source, items)), cancellationToken);
-        return _pool!;
     }
 
-    public ValueTask DisposeAsync() => _pool?.DisposeAsync() ?? ValueTask.CompletedTask;
+    /// <summary>
+    /// Converts an image in the running pool. It waits here for a free kernel, because the pool's queue has a timeout
+    /// that one slow image can exceed. The time limit of each conversion bounds the wait.
+    /// </summary>
+    public async Task<IReadOnlyList<ConversionOutcome>> ConvertAsync(
+        ConversionRequest request, CancellationToken cancellationToken)
+    {
+        await _free.WaitAsync(cancellationToken);
+        try
+        {
+            return await _pool!.ConvertAllAsync(request, cancellationToken);
+        }
+        finally
+        {
+            _free.Release();
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _free.Dispose();
+        return _pool?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
 
     private static bool IsVideoName(string input) =>
         ImageFormats.Videos.Any(format => input.EndsWith(format.Extension(), StringComparison.OrdinalIgnoreCase));

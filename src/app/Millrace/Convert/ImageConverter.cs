@@ -23,7 +23,7 @@ internal sealed class ImageConverter(
     {
         if (await ReadAsync(input, items, cancellationToken) is not { } source) return;
         report.AddInput(source.Length);
-        var pool = await kernels.GetPoolAsync(source, items, cancellationToken);
+        await kernels.PrepareAsync(source, items, cancellationToken);
         var header = items.Count > 1 ? HeaderProbe.Read(source).Value : null;
         Transform?[] left = [.. items.Select(item => item.Transform)];
         for (var first = 0; first < left.Length; first++)
@@ -34,7 +34,7 @@ internal sealed class ImageConverter(
             {
                 Further = [.. others.Select(other => left[other]!)],
             };
-            var outcomes = await pool.ConvertAllAsync(request, cancellationToken);
+            var outcomes = await kernels.ConvertAsync(request, cancellationToken);
             foreach (var (index, outcome) in others.Prepend(first).Zip(outcomes))
             {
                 // A size that failed as part of a group is converted again as the first of a later request.

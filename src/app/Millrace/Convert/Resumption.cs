@@ -33,8 +33,8 @@ internal static class Resumption
         await Parallel.ForEachAsync(paths, options, async (path, cancel) =>
         {
             var bytes = await File.ReadAllBytesAsync(path, cancel);
-            var pool = await kernels.GetPoolAsync(bytes, [new(path, path, Thumbnail)], cancel);
-            using var image = (await pool.ConvertAsync(new ConversionRequest(bytes, Thumbnail), cancel)).Image;
+            await kernels.PrepareAsync(bytes, [new(path, path, Thumbnail)], cancel);
+            using var image = (await kernels.ConvertAsync(new ConversionRequest(bytes, Thumbnail), cancel))[0].Image;
             if (image is { IsDamaged: false }) decodable.Add(path);
         });
         return decodable;
