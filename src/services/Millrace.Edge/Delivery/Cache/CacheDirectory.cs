@@ -45,8 +45,9 @@ internal sealed class CacheDirectory
     /// <summary>Whether other data has left less than <see cref="ImageCacheOptions.FreeBytesMin"/> free.</summary>
     public bool IsOutOfSpace { get; private set; }
 
-    /// <inheritdoc cref="CacheFile.Read(string, CacheFileInfo, Action)"/>
-    public CacheEntry Read(CacheFileInfo file, Action release) => CacheFile.Read(GetPath(file), file, release);
+    /// <inheritdoc cref="CacheFile.Read(string, CacheFileInfo, Action, Action)"/>
+    public CacheEntry Read(CacheFileInfo file, Action loaded, Action release) =>
+        CacheFile.Read(GetPath(file), file, loaded, release);
 
     /// <summary>Loads the index if necessary, enforces the size limits, and deletes obsolete files.</summary>
     public void CleanUp()

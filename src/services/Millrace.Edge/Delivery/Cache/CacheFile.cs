@@ -42,10 +42,11 @@ internal static class CacheFile
     }
 
     /// <summary>Reads an entry from a file.</summary>
+    /// <param name="loaded">Called when the disk has delivered the bytes, before they are parsed.</param>
     /// <param name="release">Called when the entry is disposed. Not called if this method throws.</param>
     /// <exception cref="InvalidDataException">The data is corrupt or has a different key.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static CacheEntry Read(string path, CacheFileInfo stored, Action release)
+    public static CacheEntry Read(string path, CacheFileInfo stored, Action loaded, Action release)
     {
         if (stored.Bytes > Array.MaxLength) throw Corrupt();
         var length = (int)stored.Bytes;
@@ -62,6 +63,7 @@ internal static class CacheFile
                     read += count;
                 }
             }
+            loaded();
             return entry = Read(buffer.AsMemory(0, length), stored.Key, () =>
             {
                 ArrayPool<byte>.Shared.Return(buffer);

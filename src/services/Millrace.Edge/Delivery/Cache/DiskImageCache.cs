@@ -65,6 +65,7 @@ internal sealed partial class DiskImageCache : IDisposable
         if (_pending.Find(key) is { } pending) return pending;
         if (!_directory.IsLoaded || _readBackoff.IsActive || _directory.Index.Find(key) is null) return null;
         var found = new TaskCompletionSource<CacheEntry?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isLoaded = false;
         if (!_reads.TryAdd(ReadOnThread, QueuedReadsMax)) return null;
         try
         {
@@ -72,13 +73,16 @@ internal sealed partial class DiskImageCache : IDisposable
         }
         catch (TimeoutException)
         {
+            // The timeout is for the disk. Parsing can take longer in a new process, whose code is not compiled yet.
+            if (Volatile.Read(ref isLoaded)) return await found.Task;
+
             // If the timeout wins this race, the reader thread disposes the entry.
             return found.TrySetResult(null) ? null : await found.Task;
         }
 
         void ReadOnThread()
         {
-            var entry = ReadLatest(key);
+            var entry = ReadLatest(key, () => Volatile.Write(ref isLoaded, true));
             if (!found.TrySetResult(entry)) entry?.Dispose();
         }
     }
@@ -155,23 +159,23 @@ internal sealed partial class DiskImageCache : IDisposable
     }
 
     // The file can be replaced between the index lookup and the read.
-    private CacheEntry? ReadLatest(UInt128 key)
+    private CacheEntry? ReadLatest(UInt128 key, Action loaded)
     {
         for (CacheFileInfo? tried = null; _directory.Index.Find(key) is { } file && file != tried; tried = file)
         {
-            if (Read(file) is { } entry) return entry;
+            if (Read(file, loaded) is { } entry) return entry;
         }
         return null;
     }
 
-    private CacheEntry? Read(CacheFileInfo file)
+    private CacheEntry? Read(CacheFileInfo file, Action loaded)
     {
         if (!_readBytes.TryTake(file.Bytes)) return null;
         CacheEntry? entry = null;
         try
         {
             var start = _time.GetTimestamp();
-            entry = _directory.Read(file, () => _readBytes.Release(file.Bytes));
+            entry = _directory.Read(file, loaded, () => _readBytes.Release(file.Bytes));
             if (_time.GetElapsedTime(start) < _options.ReadTimeout) _readBackoff.RecordSuccess();
             else if (_readBackoff.RecordFailure()) LogSlow(_log, _options.Folder, FailureBackoff.Length);
         }
