@@ -16,6 +16,8 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
     /// <summary>The region's own library, followed by the shared library if there is one.</summary>
     public IReadOnlyList<OriginalLibrary> All => _shared is null ? [_own] : [_own, _shared];
 
+    public bool HasShared => _shared is not null;
+
     /// <summary>Returns a tenant's originals, whether or not they have been moved to the shared library.</summary>
     public TenantOriginals Open(in Caller caller)
     {

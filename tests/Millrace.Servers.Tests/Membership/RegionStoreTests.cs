@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Millrace.Engines;
 using Millrace.Servers.Tests.Serve;
 using Millrace.Testing;
@@ -89,6 +91,32 @@ public sealed class RegionStoreTests(SingleBroker broker, BucketServerTests.Buck
         Assert.Equal((200, 503), (await DownloadAsync(one, "a"), await DownloadAsync(two, "a")));
     }
 
+    [Fact]
+    public async Task Erasure_WhileOriginalsMoveToABucket_WaitsForAnEdgeThatHasIt()
+    {
+        var (_, outdated, _) = await StartRegionAsync();
+        await _region.StopAsync("edge-1");
+        var current = await _region.StartRoleAsync("edge-1", _region.SharedOriginals);
+        await _region.UntilRecordedAsync(2);
+        await UntilReadyAsync(current);
+        Assert.Equal(201, await UploadAsync(current, "folder/a"));
+        await _region.StopAsync("edge-1");
+        Assert.Equal(1, (await _region.RunDoctorAsync()).ExitCode);
+
+        var reply = await EraseAsync(outdated, null);
+        await Wait.UntilAsync(async () =>
+        {
+            reply = await EraseAsync(outdated, (string?)reply["next"]);
+            Assert.False((bool)reply["complete"]!);
+            return $"{reply["waitingFor"]}".Contains("Storage:Originals", StringComparison.Ordinal);
+        });
+        await _region.StopAsync("edge-2");
+        current = await _region.StartRoleAsync("edge-1", _region.SharedOriginals);
+        await UntilReadyAsync(current);
+
+        await Wait.UntilAsync(async () => await DownloadAsync(current, "folder/a") == 404, "the photo is erased");
+    }
+
     // The edges of a rolling upgrade find the ID that earlier releases wrote, and a management that records none.
     [Fact]
     public async Task UnrecordedBuckets_ServeUntilRecorded_AndTheSharedOneIsGuardedInEachRegion()
@@ -175,6 +203,12 @@ public sealed class RegionStoreTests(SingleBroker broker, BucketServerTests.Buck
     {
         using var image = new ByteArrayContent(DataDirectories.GetImage("small"));
         return (await SendAsync(HttpMethod.Put, $"{edge.Url}{Listing}/{path}", image)).Status;
+    }
+
+    private async Task<JsonNode> EraseAsync(MillraceProcess edge, string? cursor)
+    {
+        using var body = JsonContent.Create(new { prefix = "folder/", cursor });
+        return JsonNode.Parse((await SendAsync(HttpMethod.Post, $"{edge.Url}{Listing}:erase", body)).Text)!;
     }
 
     private async Task<int> DownloadAsync(MillraceProcess edge, string path) =>

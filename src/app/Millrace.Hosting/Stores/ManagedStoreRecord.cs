@@ -17,10 +17,11 @@ internal sealed partial class ManagedStoreRecord(
 
     public string Acceptance => DescribeAcceptance(reader.Region);
 
-    public string? Refusal => _lacksOriginalsBucket
-        ? "The region's originals are in a bucket, but Storage:Originals is not set. Add that section. To leave them "
-            + $"behind, {Acceptance}."
-        : null;
+    public string? Refusal => _lacksOriginalsBucket ? DescribeMissingBucket(reader.Region) : null;
+
+    public static string DescribeMissingBucket(string? region) =>
+        "The region's originals are in a bucket, but Storage:Originals is not set. Add that section. To leave them "
+        + $"behind, {DescribeAcceptance(region)}.";
 
     public static string DescribeAcceptance(string? region) =>
         $"run 'millrace regions accept-store {region ?? RegionNames.Default}'";

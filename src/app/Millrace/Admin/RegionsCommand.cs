@@ -39,7 +39,7 @@ internal static class RegionsCommand
         new AdminCommand(
             "accept-store", "Lets a region continue with its buckets as they are, after one was emptied or replaced.",
             $"regions/{Name}/store-identity")
-            .Delete($"The edges of {Name} will record their buckets as they are. Restart them, and billing."),
+            .Delete($"The next edge of {Name} to check records its buckets as they are. Restart edges and billing."),
         new AdminCommand("overview", "Shows the health and traffic of each region.", $"overview")
             .List("region", "state", "traffic.requestsPerSecond", "traffic.p99Seconds", "reportedAt", "warnings"));
 

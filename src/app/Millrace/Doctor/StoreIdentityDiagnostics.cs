@@ -44,25 +44,37 @@ internal static class StoreIdentityDiagnostics
                 findings.Add(Finding.Error("store", exception.Message));
             }
         }
-        return findings;
+        return [.. findings, .. await FindMissingBucketAsync(services)];
+    }
+
+    private static async Task<IEnumerable<Finding>> FindMissingBucketAsync(IServiceProvider services)
+    {
+        var settings = services.GetRequiredService<IConfiguration>();
+        var hasStore = services.GetKeyedService<StoreGuard>(StoreKinds.Objects) is not null;
+        var hasBucket = services.GetKeyedService<StoreGuard>(StoreKinds.Originals) is not null;
+        if (!hasStore || hasBucket || services.GetService<IStoreFeed>() is not { } feed) return [];
+        var reader = FeedDiagnostics.Reader with { Region = settings[RegionNames.Setting] };
+        return await FindIdAsync(feed, reader, StoreKinds.Originals) is { Length: > 0 }
+            ? [Finding.Error("store", ManagedStoreRecord.DescribeMissingBucket(reader.Region))]
+            : [];
     }
 
     private static ReadOnlyStoreRecord CreateRecord(IStoreFeed feed, IdentityReader reader, string kind)
     {
-        var id = new Lazy<Task<string?>>(FindAsync);
+        var id = new Lazy<Task<string?>>(() => FindIdAsync(feed, reader, kind));
         return new(ManagedStoreRecord.DescribeAcceptance(reader.Region), _ => id.Value);
+    }
 
-        async Task<string?> FindAsync()
+    private static async Task<string?> FindIdAsync(IStoreFeed feed, IdentityReader reader, string kind)
+    {
+        try
         {
-            try
-            {
-                return (await feed.ReadAsync(reader, CancellationToken.None)).GetValueOrDefault(kind);
-            }
-            catch (IdentityFeedException)
-            {
-                // The check of the feed reports an unreachable management service.
-                return null;
-            }
+            return (await feed.ReadAsync(reader, CancellationToken.None)).GetValueOrDefault(kind);
+        }
+        catch (IdentityFeedException)
+        {
+            // The check of the feed reports an unreachable management service.
+            return null;
         }
     }
 }

@@ -91,7 +91,7 @@ internal sealed partial class EraseEndpoint(
             Id = id,
             Selected = request.Path ?? request.Prefix,
             IsDryRun = request.DryRun,
-            SkipsSharedStore = skipsSharedStore || !await libraries.UsesSharedAsync(call.Caller, call.RequestAborted),
+            SkipsSharedStore = skipsSharedStore || await AvoidsSharedStoreAsync(call),
         };
         var isNew = await records.FindAsync(id, call.RequestAborted) is null;
         if (!await requests.TryAcceptAsync(erasure, call.RequestAborted)) return false;
@@ -105,6 +105,10 @@ internal sealed partial class EraseEndpoint(
         call.Context.Response.Headers.RetryAfter = RetryAfterSeconds;
         return ApiResponse.Json(result with { Next = id.Cursor }, status: StatusCodes.Status202Accepted);
     }
+
+    // An edge without that store cannot tell, and the edge that runs the task may have it.
+    private async Task<bool> AvoidsSharedStoreAsync(ApiRequest call) =>
+        libraries.HasShared && !await libraries.UsesSharedAsync(call.Caller, call.RequestAborted);
 
     [LoggerMessage(3186, LogLevel.Information,
         "Accepted the erasure {Erasure} of '{Selected}' for tenant {Tenant} (API key {Key})")]

@@ -13,13 +13,14 @@ namespace Millrace.Edge.Erasure;
 /// </summary>
 internal sealed partial class ErasureHandler(
     ErasureRecords records, FileStage files, SearchStage search, JobEraser jobs, OriginalLibraries libraries,
-    TimeProvider time, ILogger<ErasureHandler> log) : ITaskHandler
+    MissingBucket missingBucket, TimeProvider time, ILogger<ErasureHandler> log) : ITaskHandler
 {
     /// <summary>The time for which a result and its journal's hashes are kept. It allows for other clocks.</summary>
     public static readonly TimeSpan ResultLifetime = ErasureId.Lifetime + TimeSpan.FromHours(1);
 
     private const string RunningJob = "a job that a worker has started";
     private const string Backup = "a backup that is reading the store";
+    private const string OutdatedEdge = "an edge that must be restarted with the region's Storage:Originals";
     private const string FailingStore = "the object store, which has failed (event 3189 in the server's log)";
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromMilliseconds(500);
@@ -55,6 +56,11 @@ internal sealed partial class ErasureHandler(
     private async Task AdvanceAsync(ErasureRun run)
     {
         await run.ForEachAsync(run.Erasures, run.SkipIfCompleteAsync);
+        if (await missingBucket.ExistsAsync(run.Canceled))
+        {
+            foreach (var erasure in run.Erasures) erasure.Obstacle = OutdatedEdge;
+            return;
+        }
         await run.ForEachAsync(run.In(ErasureStage.Accepted), erasure => BeginAsync(erasure, run.Canceled));
         await files.RunAsync(run);
         await search.RunAsync(run);
