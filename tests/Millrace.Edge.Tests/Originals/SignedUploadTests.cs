@@ -35,6 +35,36 @@ public sealed class SignedUploadTests
             (await server.SendAnonymouslyAsync("PUT", url, image, headers)).Outcome;
     }
 
+    [Fact]
+    public async Task Rejection_TellsTheHolderOfTheUrlWhatTheUrlAllows()
+    {
+        await using var server = await StartAsync();
+        await server.PutAsync("a", 1);
+        string[] formats = ["jpeg", "png"];
+        var url = await server.SignAsync(new { path = "a", formats, overwrite = false });
+
+        string[] details =
+        [
+            await PutAsync(FakeImages.Body([.. "This is a shopping list."u8])),
+            await PutAsync(FakeImages.Body(FakeImages.Gif(1, 1, 1))),
+            await PutAsync(Image(2)),
+        ];
+
+        Assert.Equal(
+            [
+                "Text is not supported. Use one of these formats: jpeg, png.",
+                "The image is GIF. Use one of these formats: jpeg, png.",
+                "A file already exists at this path, and this upload is not allowed to replace it.",
+            ],
+            details);
+
+        async Task<string> PutAsync(HttpContent file)
+        {
+            var reply = await server.SendAnonymouslyAsync("PUT", url, file);
+            return JsonSerializer.Deserialize<JsonElement>(reply.Body).GetProperty("detail").GetString()!;
+        }
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -82,6 +82,7 @@ public sealed class TusRetryTests
 
         var refused = await upload.PatchAsync(0, Photo);
         Assert.Equal("423 resume-later", refused.Outcome);
+        Assert.Contains("rate limit", refused.Text, StringComparison.Ordinal);
         Assert.NotEmpty(refused.Header("Retry-After"));
         Assert.Equal(423, (await upload.SendAsync("HEAD")).Status);
         Assert.Equal("423 resume-later", (await PostAsync(server, url, Photo.Length)).Outcome);

@@ -13,6 +13,11 @@ internal static class OriginalResponse
         OriginalProblems.PreconditionFailed,
         "Another file exists at this path and was not changed. Choose another path, or set overwrite to true.");
 
+    /// <summary>The error for the holder of an upload URL, who can choose neither the path nor the options.</summary>
+    public static Problem MayNotOverwrite { get; } = new(
+        OriginalProblems.PreconditionFailed,
+        "A file already exists at this path, and this upload is not allowed to replace it.");
+
     public static Problem PathErased { get; } =
         new(OriginalProblems.UploadUrlInvalid, "The path has been erased since the URL was issued. Request a new URL.");
 

@@ -79,10 +79,19 @@ internal sealed class OriginalUploader(
         var reason = order.AllowsUndecodable ? null : verdict.UndecodableReason;
         var conditions = order.Conditions with { MayReplace = reason is null };
         var write = await writer.PutAsync(call, original, conditions, order.Claim);
-        if (write.IsSuccess) await reporter.ReportAsync(call, order, write.Value.After!, notes.Value);
-        if (write.Error == OriginalResponse.PathErased && !order.IsSigned)
+        if (!write.IsSuccess) return Reword(write.Error, order, reason);
+        await reporter.ReportAsync(call, order, write.Value.After!, notes.Value);
+        return write;
+    }
+
+    private static Problem Reword(Problem problem, UploadOrder order, string? undecodableReason)
+    {
+        if (problem == OriginalResponse.PathErased && !order.IsSigned)
             return Problem.Create(OriginalProblems.PathErased);
-        return write.Error?.Kind == OriginalProblems.Undecodable ? Problem.Create(write.Error.Kind, reason!) : write;
+        if (problem.Kind == OriginalProblems.PreconditionFailed && order.IsSignedForNewPath)
+            return OriginalResponse.MayNotOverwrite;
+        if (problem.Kind == OriginalProblems.Undecodable) return Problem.Create(problem.Kind, undecodableReason!);
+        return problem;
     }
 
     // An erasure cannot see a file that is still being received, so the write must notice the erasure.
@@ -97,7 +106,8 @@ internal sealed class OriginalUploader(
     private static Result<ImageHeader, Problem> Probe(Upload upload, ImageLimits limits, UploadRules rules)
     {
         var source = SourceCheck.Check(upload.Source.Span, 1, limits);
-        if (source.Failure is { } failure) return Problem.Create(ProblemKinds.FromFailure(failure), source.Reason);
+        if (source.Failure is { } failure)
+            return rules.NameFormats(Problem.Create(ProblemKinds.FromFailure(failure), source.Reason));
         if (rules.Check(source.Header!) is { } forbidden) return forbidden;
         return source.Header!;
     }
@@ -137,6 +147,9 @@ internal sealed record UploadOrder(
 
     /// <summary>Whether the order comes from an upload URL, whose erasure stamp is in the conditions.</summary>
     public bool IsSigned { get; init; }
+
+    /// <summary>Whether the only condition of an upload URL's request is that no file is replaced.</summary>
+    public bool IsSignedForNewPath => IsSigned && Conditions is { IfMatch: null, IfNoneMatch: [WriteConditions.Any] };
 
     public UploadFollowUp FollowUp { get; init; } = UploadFollowUp.None;
 }

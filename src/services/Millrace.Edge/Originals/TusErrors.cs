@@ -23,7 +23,7 @@ internal sealed class TusErrors(bool isHead) : IProblemFormatter
     public Problem Reword(Problem problem) => problem.Kind.Status switch
     {
         StatusCodes.Status408RequestTimeout or StatusCodes.Status429TooManyRequests =>
-            problem with { Kind = TusProblems.ResumeLater },
+            problem with { Kind = TusProblems.ResumeLater with { Title = problem.Kind.Title } },
         _ when !isHead => problem,
         >= StatusCodes.Status500InternalServerError => problem with { Kind = TusProblems.ResumeLater },
         StatusCodes.Status412PreconditionFailed => problem,

@@ -17,10 +17,8 @@ internal sealed record UploadRules(
     {
         if (Formats?.Contains(image.Format.Name()) == false)
         {
-            return Problem.Create(OriginalProblems.FormatNotAllowed, $"The image is {image.Format.Title()}.") with
-            {
-                Allowed = string.Join(", ", Formats),
-            };
+            var found = $"The image is {image.Format.Title()}.";
+            return NameFormats(Problem.Create(OriginalProblems.FormatNotAllowed, found));
         }
         if (RemoveLocation && !LocationEraser.Supports(image.Format))
         {
@@ -31,5 +29,17 @@ internal sealed record UploadRules(
             ? Problem.Create(
                 ProblemKinds.TooManyPixels, $"The image has {image.PixelsTotal} pixels; the URL allows {PixelsMax}.")
             : null;
+    }
+
+    /// <summary>Replaces the advice in an error about a file's format with the allowed formats.</summary>
+    public Problem NameFormats(Problem problem)
+    {
+        if (Formats is null) return problem;
+        if (problem.Kind != OriginalProblems.FormatNotAllowed && problem.Kind != ProblemKinds.UnsupportedFormat)
+            return problem;
+        var allowed = string.Join(", ", Formats);
+        var advice = $"Use one of these formats: {allowed}.";
+        var detail = problem.Detail.Replace(problem.Kind.Advice, advice, StringComparison.Ordinal);
+        return problem with { Detail = detail, Allowed = allowed };
     }
 }
