@@ -5,7 +5,10 @@ namespace Millrace.Servers.Tests.Proxies;
 
 /// <summary>A response from a proxy.</summary>
 /// <param name="Cache">The X-Cache header, which the caching samples add.</param>
-internal sealed record ProxyResponse(int Status, string? Type, string? Cache, TimeSpan? MaxAge, long Length);
+internal sealed record ProxyResponse(int Status, string? Type, string? Cache, TimeSpan? MaxAge, long Length)
+{
+    public string? AllowedOrigin { get; init; }
+}
 
 /// <summary>A real proxy that runs a sample configuration in front of the service.</summary>
 internal sealed class Proxy : IAsyncDisposable
@@ -63,7 +66,11 @@ internal sealed class Proxy : IAsyncDisposable
         return new ProxyResponse(
             (int)response.StatusCode, response.Content.Headers.ContentType?.MediaType,
             response.Headers.TryGetValues("X-Cache", out var values) ? values.Single() : null,
-            response.Headers.CacheControl?.MaxAge, (await response.Content.ReadAsByteArrayAsync(Cancel)).Length);
+            response.Headers.CacheControl?.MaxAge, (await response.Content.ReadAsByteArrayAsync(Cancel)).Length)
+        {
+            AllowedOrigin =
+                response.Headers.TryGetValues("Access-Control-Allow-Origin", out var origins) ? origins.Single() : null,
+        };
     }
 
     public Task WaitForLogAsync(string text) => _process.WaitForLogAsync(text);

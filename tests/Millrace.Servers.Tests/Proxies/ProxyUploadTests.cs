@@ -59,7 +59,8 @@ public sealed class ProxyUploadTests(ImageService images) : IClassFixture<ImageS
         proxy.Upstream.Override = context => context.Abort();
 
         Assert.InRange((await proxy.SendAsync(HttpMethod.Put, Upload)).Status, 502, 503);
-        Assert.Equal(423, (await proxy.SendAsync(HttpMethod.Head, Upload, ("Tus-Resumable", "1.0.0"))).Status);
+        var resumed = await proxy.SendAsync(HttpMethod.Head, Upload, ("Tus-Resumable", "1.0.0"));
+        Assert.Equal((423, "*"), (resumed.Status, resumed.AllowedOrigin));
     }
 
     // A proxy that waits for the whole body would lose the bytes of a broken request.
