@@ -24,13 +24,37 @@ const seller = 42;
 /** @type {Map<string, {url: string, caption: string}>} */
 const photos = new Map();
 
+/** @type {"open" | "erasing" | "erased"} */
+let folder = "open";
+
+/** An error that the page shows to the seller. It has the fields of Millrace's errors. */
+class Refusal extends Error {
+  /** @param {number} status @param {string} title @param {ErrorOptions} [options] */
+  constructor(status, title, options) {
+    super(title, options);
+    this.problem = { status, title };
+  }
+}
+
+// Many files at once can exceed your rate limit, so also request the upload URLs with this function.
+/** @type {(path: string, headers: Record<string, string>, body?: string) => Promise<Response>} */
+async function post(path, headers, body) {
+  for (let attempt = 1; ; attempt++) {
+    const response = await fetch(`${MILLRACE_URL}/v1/${path}`, { method: "POST", headers, body });
+    const seconds = Number(response.headers.get("Retry-After") ?? Infinity);
+    if (response.ok || seconds > 5 || attempt === 10) return response;
+    await response.body?.cancel();
+    await setTimeout(1000 * (seconds + Math.random()));
+  }
+}
+
 /** @type {(path: string, body: object) => Promise<any>} */
 async function callMillrace(path, body) {
   const headers = { Authorization: `Bearer ${API_KEY}`, "Content-Type": "application/json" };
-  const request = { method: "POST", headers, body: JSON.stringify(body) };
-  const response = await fetch(`${MILLRACE_URL}/v1/${path}`, request);
-  if (!response.ok) throw new Error(`Millrace rejected ${path}: ${await response.text()}`);
-  return response.json();
+  const response = await post(path, headers, JSON.stringify(body));
+  const result = /** @type {any} */ (await response.json());
+  if (!response.ok) throw new Refusal(503, result.title, { cause: result });
+  return result;
 }
 
 /** @returns {Promise<string>} A URL that accepts one photo. */
@@ -45,6 +69,9 @@ async function createUploadUrl() {
     context: { seller },
     prepare: [card],
   });
+  // Uploaders retry by themselves, and a new URL would put a photo into the erased folder. The check comes last,
+  // because an erasure can start while the URL is being signed.
+  if (folder !== "open") throw new Refusal(403, "Your photos were erased, so uploads need a reload of this page");
   return url;
 }
 
@@ -56,7 +83,7 @@ async function createTusUpload(request, response) {
   const url = new URL(await createUploadUrl());
   const tusHeaders = Object.entries(request.headers).filter(([name]) => /^(tus|upload)-/.test(name));
   const headers = Object.fromEntries(tusHeaders.map(([name, value]) => [name, String(value)]));
-  const created = await fetch(`${MILLRACE_URL}/v1/signed-uploads${url.search}`, { method: "POST", headers });
+  const created = await post(`signed-uploads${url.search}`, headers);
   const location = created.headers.get("Location");
   response.writeHead(created.status, location ? { Location: new URL(location, url).href } : {});
   response.end(await created.text());
@@ -73,6 +100,7 @@ async function receiveEvent(request) {
 }
 
 async function eraseSeller() {
+  folder = "erasing";
   const prefix = `sellers/${seller}/`;
   let step = await callMillrace("originals:erase", { prefix });
   while (!step.complete) {
@@ -80,14 +108,20 @@ async function eraseSeller() {
     step = await callMillrace("originals:erase", { prefix, cursor: step.next });
   }
   photos.clear();
+  folder = "erased";
 }
 
 /** @type {(path: string) => () => Promise<Buffer>} */
 const file = (path) => () => readFile(new URL(path, import.meta.url));
 
+function openPage() {
+  if (folder === "erased") folder = "open";
+  return file("index.html")();
+}
+
 /** @type {Record<string, [type: string, handle: (request: IncomingMessage, response: ServerResponse) => unknown]>} */
 const routes = {
-  "GET /": ["text/html", file("index.html")],
+  "GET /": ["text/html", openPage],
   "GET /uppy.js": ["text/javascript", file("node_modules/uppy/dist/uppy.min.mjs")],
   "GET /uppy.css": ["text/css", file("node_modules/uppy/dist/uppy.min.css")],
   "GET /filepond.js": ["text/javascript", file("node_modules/filepond/dist/filepond.esm.min.js")],
@@ -108,7 +142,8 @@ createServer(async (request, response) => {
     if (!response.writableEnded) response.writeHead(200, { "Content-Type": `${type}; charset=utf-8` }).end(body);
   } catch (error) {
     console.error(error);
-    if (!response.headersSent) response.writeHead(500);
-    response.end();
+    const { problem } = error instanceof Refusal ? error : new Refusal(500, "The marketplace's server has failed");
+    if (!response.headersSent) response.writeHead(problem.status, { "Content-Type": "application/problem+json" });
+    response.end(JSON.stringify(problem));
   }
 }).listen(Number(PORT), "127.0.0.1", () => console.log(`Open http://127.0.0.1:${PORT}`));

@@ -76,6 +76,24 @@ public sealed class UploadExampleTests : IDisposable
     }
 
     [Fact]
+    public async Task Example_WhenUploadUrlsAreRefused_ExplainsWaitsAndStoresNothingAfterAnErasure()
+    {
+        await using var service = await Service.StartWithKeysAsync(Settings);
+        await RunAsync(service, "tenants change first --override requestsPerSecond=5 --override burst=10", "id");
+        var (key, secret) = await ConfigureAsync(service);
+        var photo = await CreatePhotoAsync(service, "width=40&height=20");
+        using var relay = new CuttingRelay(service.Address);
+        await using var application = await StartExampleAsync(service, key, secret, relay);
+
+        var page = await UsePageAsync<RefusedOutcome>("refused.mjs", new { url = Url, photo, count = 21 });
+
+        Assert.Equal(("Too many requests. Please try again.", "Complete"), (page.Failure, page.Batch));
+        Assert.StartsWith("Your photos were erased", page.Erasure, StringComparison.Ordinal);
+        var listing = await service.Client.GetFromJsonAsync<JsonNode>("/v1/originals", Cancel);
+        Assert.Empty(listing!["originals"]!.AsArray());
+    }
+
+    [Fact]
     public void Guide_ShowsTheRecipesOfTheExample()
     {
         var files = ((string[])["index.html", "server.mjs"]).Select(name => Path.Combine(Example, name));
@@ -146,6 +164,8 @@ public sealed class UploadExampleTests : IDisposable
 
     private sealed record PageOutcome(
         List<string> Statuses, List<string> Captions, List<int> Widths, string ClientOutcome);
+
+    private sealed record RefusedOutcome(string Failure, string Batch, string Erasure);
 
     private sealed record CarelessOutcome(
         long OffsetAfterReload, List<string> Errors, List<int> UrlsOfRejectedFile, int UndoButtons);
