@@ -18,7 +18,7 @@ internal sealed record SourceVersion
 
     /// <summary>
     /// Identifies the URL that sent the validators, which is the last one if the source redirects. Null if the source
-    /// is not on the web, or if release 0.7 or earlier stored the version.
+    /// is not on the web, or if a cache file lacks it, whose validators are then not sent.
     /// </summary>
     public string? UrlHash { get; init; }
 
