@@ -24,6 +24,8 @@ internal static class SvgFeatureTable
         Same     path      fill-rule: evenodd
         Same     rect      filter: url(#blur)
         Same     rect      filter: invert(1)
+        Same     rect      -webkit-filter: opacity(0)
+        Rejected rect      filter: opacity(calc(1 - 1))
         Same     flood     flood-color: blue
         Same     flood     flood-opacity: .3
         Same     image     image-rendering: pixelated
@@ -51,6 +53,8 @@ internal static class SvgFeatureTable
         Same     rect      stroke: blue | stroke-width:8
         Same     line      stroke-dasharray: 20 10
         Same     line      stroke-dashoffset: 15 | stroke-dasharray:20 10
+        Same     line      stroke-dashoffset: calc(5px * 3) | stroke-dasharray:20 10
+        Rejected line      stroke-dasharray: calc(10px * 2) 10
         Same     line      stroke-linecap: square
         Same     line      stroke-linejoin: bevel | stroke-width:24
         Same     line      stroke-miterlimit: 1 | stroke-width:24
@@ -76,6 +80,12 @@ internal static class SvgFeatureTable
         Same     rect      height: 20px
         Same     bare      width: calc(100% - 50px)
         Same     rect      height: calc(50vh - 1em)
+        Same     rect      width: 10vw
+        Rejected rect      width: calc(20px * exp(0))
+        Same     viewport  width: calc(100% - 100px)
+        Same     viewport  x: calc(50% - 20px)
+        Same     text      y: calc(35px*2)
+        Rejected text      y: calc(50% + 30px)
         Same     circle    r: calc(10% + 2px)
         Same     ellipse   rx: min(10px, 50%)
         Same     rect      x: calc(100% - 60px)
@@ -101,7 +111,18 @@ internal static class SvgFeatureTable
         Same     rect      translate: 30px 10%
         Same     rect      rotate: 20deg | transform:translate(20px)
         Same     rect      scale: .5 | transform-origin:center
+        Same     rect      scale: 0
+        Same     rect      scale: 1 0%
+        Same     rect      transform: scale(0)
+        Same     polygon   rotate: x 180deg | transform-origin:center
+        Rejected rect      rotate: 1 1 0 60deg
+        Same     rect      translate: 30px 10px 5px
+        Same     rect      -webkit-transform: translate(30px, 10px)
+        Same     rect      -webkit-transform-origin: center | -webkit-transform:rotate(180deg)
         Rejected rect      offset-path: path('M40 20H90')
+        Rejected rect      offset: path('M40 20H90')
+        Inert    rect      backface-visibility: hidden | transform:rotateY(180deg);transform-origin:center
+        Rejected rect      all: initial
         """;
 
     public const string Clipping =
@@ -116,6 +137,7 @@ internal static class SvgFeatureTable
         Same     image     clip-path: circle(40%)
         Same     rect      clip-path: circle(20px at 25% center)
         Same     rect      clip-path: circle()
+        Same     rect      -webkit-clip-path: circle(30%)
         Same     rect      clip-path: ellipse(50% 25%)
         Same     curve     clip-path: polygon(0 0, 100% 0, 50% 100%)
         Same     rect      clip-path: path('M0 0H70V80H0Z') view-box
@@ -131,6 +153,7 @@ internal static class SvgFeatureTable
         Rejected rect      -webkit-mask: linear-gradient(to right, #000 50%, transparent 50%)
         Same     shared    mask-mode: alpha | mask-image:url(#dark)
         Same     mask      mask-type: alpha
+        Same     rect      -webkit-mask-image: url(#white)
         """;
 
     public const string Text =
@@ -177,6 +200,7 @@ internal static class SvgFeatureTable
         Inert    text      text-indent: 30px
         Style    column    text-orientation: upright | writing-mode:vertical-rl
         Inert    text      text-overflow: ellipsis
+        Rejected text      -webkit-text-security: disc
         Inert    column    text-rendering: optimizeLegibility
         Style    text      text-shadow: 8px 8px blue
         Same     text      text-transform: uppercase

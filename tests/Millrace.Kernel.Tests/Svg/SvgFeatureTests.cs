@@ -30,6 +30,19 @@ public sealed class SvgFeatureTests(Kernels kernels)
             + "<g font-size='16'><text id='t' x='20' y='20'>No<tspan x='30' dy='1.2em'>go 🎉</tspan></text></g>",
         ["reused emoji"] = "<defs><text id='t' y='40'>🎉</text></defs><use href='#t' x='10'/><use href='#t' x='90'/>",
         ["hidden emoji"] = $"{Text}>1<tspan visibility='hidden'>🎉</tspan><tspan display='none'>😂</tspan>🔴</text>",
+        ["emoji without a fill"] = $"{Text} fill='none'>🎉<tspan fill='transparent'>😂</tspan></text>",
+        ["translucent emoji"] = $"<g fill-opacity='.6'>{Text}>🔴<tspan fill='rgb(0 0 0 / 40%)'>🔴</tspan></text></g>",
+        ["emoji in a clear color"] = $"{Text} color='#0000' fill='currentColor'>🎉</text>",
+        ["emoji in a clear span"] = $"{Text}>1<tspan opacity='0'>🎉</tspan></text>",
+        ["outlined emoji"] = $"{Text} fill='none' stroke='blue'>🔴</text>",
+        ["reused emoji without a fill"] = "<defs><text id='t' y='40'>🎉</text></defs><use href='#t' fill='none'/>",
+        ["languages"] = $"<switch>{Text} systemLanguage='de'>Ja 🎉</text>{Text} systemLanguage='fr, en-GB'>Yes</text>"
+            + $"{Text}>Other</text></switch>",
+        ["other language"] = $"{Text} systemLanguage='de'>Ja 🎉</text>",
+        ["immediate change"] = "<rect width='90' height='70'><set attributeName='display' to='none'/></rect>",
+        ["computed line"] = "<line x2='calc(100% - 9px)' y1='40' y2='calc(50% + 9px)' stroke='red' stroke-width='9'/>",
+        ["computed use"] = "<defs><circle id='c' r='20'/></defs><use href='#c' x='calc(50% + 9px)' y='calc(2*20px)'/>",
+        ["no scale in a rule"] = $"<style>.a{{scale:0}}</style>{Rect}",
         ["emoji between right-to-left words"] = $"{Text}>אב 🔴 גד</text>",
         ["variation selector alone"] = $"{Text}>1 \uFE0F9</text>",
         ["percentages in a symbol"] = "<symbol id='s'><circle cx='50%' cy='50%' r='20'/></symbol>"
@@ -59,6 +72,13 @@ public sealed class SvgFeatureTests(Kernels kernels)
         ["layer"] = $"<style>@layer x{{@supports (fill:red){{.a{{display:none}}}}}}</style>{Rect}",
         ["shortened label"] = Label("Do not deploy on Friday", "Do not deploy on Fri..."),
         ["label with a color"] = Label("<font color='blue'>Yes</font>", "Yes"),
+        ["label with a white word"] =
+            Label("Do <font color='#fff' style='background-color:#c00'>NOT</font> go", "Do NOT go"),
+        ["label with a blacked-out word"] = Label("PIN <span style='background:#000'>1234</span>", "PIN 1234"),
+        ["label with a background"] = Label("Stop", "Stop", "color:#fff;background-color:#c00"),
+        ["label with hidden words"] = Label(
+            "<i style='opacity:0'>No</i> <i style='visibility:hidden'>no</i> Go<i hidden=''>no</i>", "No no Gono"),
+        ["label with a class"] = "<style>.b{display:none}</style>" + Label("Go<b class='b'> on</b>", "Go on"),
         ["label with lines"] = Label("<b>Pay</b><br/><font color='blue'>19 € now</font>", "Pay..."),
     };
 
@@ -126,9 +146,41 @@ public sealed class SvgFeatureTests(Kernels kernels)
         Assert.Contains(Enumerable.Range(30, 20), y => Enumerable.Range(48, 34).All(x => found[x, y].Red < 200));
     }
 
+    [Fact]
+    public async Task Label_WithAList_KeepsItsBullets()
+    {
+        var expected = await kernels.ConvertAsync(Draw(Label("• Stop<br/>• Go", "Stop...")), "");
+
+        var found = await kernels.ConvertAsync(Draw(Label("<ul><li>Stop</li><li>Go</li></ul>", "Stop...")), "");
+
+        Assert.Equal(expected.Bytes, found.Bytes);
+    }
+
+    [Theory]
+    [InlineData("<table><tr><td>1</td><td>2</td></tr></table>", "12")]
+    [InlineData("<ol><li>Stop</li></ol>", "Stop")]
+    [InlineData("Stop <img src='data:,'/>", "Stop")]
+    [InlineData("PIN <span style='filter:blur(9px)'>1234</span>", "PIN 1234")]
+    [InlineData("PIN <span style='background:linear-gradient(#000,#000)'>1234</span>", "PIN 1234")]
+    [InlineData("<table><tr><td bgcolor='#000'>1234</td></tr></table>", "1234")]
+    [InlineData("<q>Safe</q>", "Safe")]
+    public async Task Label_ThatCannotBeDrawn_IsRejected(string html, string fallback)
+    {
+        var rejected = await kernels.TryAsync(Draw(Label(html, fallback)), "");
+
+        Assert.Contains("HTML label", rejected.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<table><tr><td>1</td><td>2</td></tr></table>", "1 2")]
+    [InlineData("<span style='letter-spacing:1px;float:none;orphans:2;text-indent:0px'>Go on</span>", "Go...")]
+    public async Task Label_ThatDiffersOnlyInStyle_IsConverted(string html, string fallback) =>
+        await kernels.ConvertAsync(Draw(Label(html, fallback)), "");
+
     [Theory]
     [InlineData("这直门", "zh-CN", "ja")]
     [InlineData("に直门", "ja", "zh")]
+    [InlineData("这直门", "zh-CN", "ja_JP")]
     public async Task HanCharacters_HaveTheFormsOfTheImpliedOrNamedLanguage(string text, string implied, string other)
     {
         async Task<byte[]> DrawAsync(string language) =>
@@ -156,13 +208,13 @@ public sealed class SvgFeatureTests(Kernels kernels)
     private static string HideIf(string condition) => $"<style>{condition}{{.a{{display:none}}}}</style>{Rect}";
 
     // This is how draw.io exports a label.
-    private static string Label(string html, string fallback) =>
+    private static string Label(string html, string fallback, string style = "") =>
         "<switch><foreignObject width='100%' height='100%'><div xmlns='http://www.w3.org/1999/xhtml' "
         + "style='display:flex;align-items:unsafe center;justify-content:unsafe center;width:138px;height:1px;"
         + "padding-top:40px;margin-left:11px'><div style='font-size:0;text-align:center'><div style='display:"
-        + $"inline-block;font-size:20px;font-family:Helvetica;color:#000;line-height:1.2;white-space:normal'>{html}"
-        + "</div></div></div></foreignObject><text x='80' y='46' fill='#000' font-family='Helvetica' font-size='20px' "
-        + $"text-anchor='middle'>{fallback}</text></switch>";
+        + $"inline-block;font-size:20px;font-family:Helvetica;color:#000;line-height:1.2;white-space:normal;{style}'>"
+        + $"{html}</div></div></div></foreignObject><text x='80' y='46' fill='#000' font-family='Helvetica' "
+        + $"font-size='20px' text-anchor='middle'>{fallback}</text></switch>";
 
     private static List<Raster> Show(List<byte[]> drawings)
     {

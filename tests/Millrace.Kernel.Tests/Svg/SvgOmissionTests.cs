@@ -24,9 +24,25 @@ public sealed class SvgOmissionTests(Kernels kernels)
         ["label"] = (Create(Label), "foreignObject"),
         ["label without a fallback"] = (Create($"<switch>{Label}</switch>"), "foreignObject"),
         ["placeholder"] = (Create($"<switch>{Label}<text>[Not supported by viewer]</text></switch>"), "foreignObject"),
-        ["blank"] = (Create("<rect height='48' style='width:50vw'/>"), "blank"),
+        ["blank"] = (Create("<rect height='48'><animate attributeName='width' to='9' dur='1s'/></rect>"), "blank"),
         ["computed size"] = (Create("<rect height='48' style='width:calc(9px * exp(1))'/>"), "calc()"),
         ["empty fallback size"] = (Styled(".a{width:0;width:calc(9px * exp(1))}", Shapes), "calc()"),
+        ["other fallback size"] = (Styled(".a{width:calc(9px * exp(1))}", Shapes), "calc()"),
+        ["computed position"] = (Create("<text y='calc(9px * exp(1))'>a</text>"), "calc()"),
+        ["computed mask"] = (Create($"<mask id='m' x='calc(50%)'/>{Shapes}"), "calc()"),
+        ["unknown property"] = (Styled(".a{future-cloak:full}", Shapes), "future-cloak"),
+        ["scale for an attribute"] = (Styled("[class=a]{scale:0}", Shapes), "selector"),
+        ["move for an attribute"] = (Styled("[class=a]{transform:translate(100%)}", Shapes), "selector"),
+        ["shown by a new selector"] = (Styled(".a{display:none}:is(.a){display:block}", Shapes), "selector"),
+        ["variable for an attribute"] = (Styled("[class=a]{--o:0}.a{opacity:var(--o,1)}", Shapes), "selector"),
+        ["variable of a use element"] = (Create(
+            $"<defs><rect id='r' {Box} style='display:var(--d)'/></defs><use href='#r' style='--d:none'/>"),
+            "variable"),
+        ["variable on some devices"] =
+            (Styled("@media (hover){svg{--a:none}}.a{--b:var(--a);display:var(--b)}", Shapes), "@media"),
+        ["clear on some devices"] = (Styled("@media (hover){.a{--a:#0000}}.a{fill:var(--a,red)}", Shapes), "@media"),
+        ["moved on some devices"] = (Styled("@media (hover){.a{translate:200px}}", Shapes), "@media"),
+        ["painted on some devices"] = (Styled(".a{fill:none}@media (hover){.a{fill:red}}", Shapes), "@media"),
         ["size for an attribute"] = (Styled(".a{width:0}[class=a]{width:calc(9px)}", Shapes), "calc()"),
         ["computed opacity"] = (Styled(".a{opacity:0;opacity:cos(0)}", Shapes), "opacity"),
         ["opacity for an attribute"] = (Styled("[class=a]{opacity:sin(0)}", Shapes), "opacity"),
@@ -56,7 +72,11 @@ public sealed class SvgOmissionTests(Kernels kernels)
         ["beside the page"] = Create($"{Curve}<g transform='translate(200)'>{Arc}{Link}</g>"),
         ["covered template"] = Create($"{Link}<rect {Box} fill='red'/>"),
         ["empty text"] = Create($"{Curve}<text><textPath href='#p'> </textPath></text>"),
-        ["fallback size"] = Styled(".a{width:calc(40px * exp(0))}", Shapes),
+        ["properties of pages and editors"] =
+            Styled(".a{margin-top:9px;-moz-appearance:button;solid-color:#000;zoom:1;user-select:text}", Shapes),
+        ["plain move for an attribute"] = Styled("[class=a]{transform:translateX(8px)}", Shapes),
+        ["unknown property of a covered shape"] = Styled(".a{future-cloak:full}", $"{Shapes}<rect {Box}/>"),
+        ["color on some devices"] = Styled("@media (hover){.a{--a:red;cursor:pointer}}.a{fill:var(--a,red)}", Shapes),
         ["invalid size"] = Styled(".a{width:calc(100% - 20)}", Shapes),
         ["opacity of a covered shape"] = Styled(".a{opacity:sin(0)}", $"{Shapes}<rect {Box}/>"),
         ["condition without an effect"] = Styled("@media (hover){.b{display:none}.a{display:block;opacity:1}}", Shapes),
@@ -121,7 +141,7 @@ public sealed class SvgOmissionTests(Kernels kernels)
         var images =
             drawings.Select(each => $"<img src='data:image/svg+xml;base64,{Convert.ToBase64String(each.Value)}'>");
         var screen = Browser.TakeScreenshot(
-            "<body style='margin:0;line-height:0;background:#fff'>" + string.Join("<br>", images), 800, 800);
+            "<body style='margin:0;line-height:0;background:#fff'>" + string.Join("<br>", images), 800, 1200);
 
         await kernels.ConvertAsync(Complete["fallback"], "");
         foreach (var (row, (name, svg)) in drawings.Index())

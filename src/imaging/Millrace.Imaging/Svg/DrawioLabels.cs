@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Svg.Css;
+using Millrace.Imaging.Text;
 using static System.FormattableString;
-using Style = System.Collections.Generic.Dictionary<string, string>;
 
 namespace Millrace.Imaging.Svg;
 
@@ -15,158 +15,158 @@ internal sealed partial class DrawioLabels(SvgDocument document, SvgStyles style
     private const float LineHeight = 1.2f;
     private const float Ascent = 0.95f;
 
-    // A label without markup consists of three nested div elements below the root.
-    private const int PlainElements = 4;
+    // The gap between the top of a line and the background of some of its words.
+    private const float Leading = 0.08f;
 
-    private static readonly HashSet<string> Blocks = CssText.CreateSet("div p ul li h1 h2 h3 h4 h5 h6 hr blockquote");
-    private static readonly HashSet<string> Structures = CssText.CreateSet("table ol img svg math");
-
-    private static readonly HashSet<string> Inherited = CssText.CreateSet(
-        "color font-family font-size font-weight font-style text-decoration white-space baseline-shift");
-
-    private readonly List<List<Word>> _lines = [];
-    private float _width;
+    private SvgCascade? _rules;
 
     public void Apply(SvgElement foreignObject)
     {
         if (foreignObject is not { Html: { } html, Parent: { Name: "switch" } choices }) return;
+        if (!foreignObject.ShowsHtml || !SvgFeatures.IsDrawnByBrowsers(foreignObject)) return;
         if (choices.Children.FindLast(each => each is SvgElement) is not SvgElement { Name: "text" } fallback) return;
-        var content = html.Flatten();
-        var isComplete = content.Exists(each => each.Text.Trim() == fallback.Text.Trim());
-        if (isComplete && content.Count <= PlainElements) return;
-        if (!content.Exists(each => Structures.Contains(each.Name)) && TryRewrite(content, fallback)) return;
-        var isShortened = !isComplete && fallback.Text.TrimEnd().EndsWith("...", StringComparison.Ordinal);
-        if (isShortened || content.Exists(ChangesMeaning))
+        var label = new HtmlLabel(html, styles, _rules ??= styles.Select(_ => true), styles.GetFontSize(fallback));
+        if (!TryApply(label, foreignObject, fallback))
             document.AddWrong(fallback, SvgGap.Label, ImageWarnings.SvgForeignObject);
     }
 
-    private static bool ChangesMeaning(SvgElement element) =>
-        element.Name is "s" or "strike" or "del" or "sup" or "sub"
-        || element.Get("style").Contains("line-through", StringComparison.Ordinal);
-
-    private static string GetDefaultStyle(string tag) => tag switch
+    // Returns false if the fallback says something else than the label.
+    private bool TryApply(HtmlLabel label, SvgElement foreignObject, SvgElement fallback)
     {
-        "b" or "strong" => "font-weight:bold",
-        "i" or "em" => "font-style:italic",
-        "u" => "text-decoration:underline",
-        "s" or "strike" or "del" => "text-decoration:line-through",
-        "sup" => "baseline-shift:super;font-size:83%",
-        "sub" => "baseline-shift:sub;font-size:83%",
-        "h1" => "font-weight:bold;font-size:2em",
-        "h2" => "font-weight:bold;font-size:1.5em",
-        _ => "",
-    };
-
-    private static Style GetStyle(SvgElement element)
-    {
-        var css = $"{GetDefaultStyle(element.Name)};{element.Get("style")}";
-        Style style = [];
-        foreach (var (name, value, _) in CssDeclaration.From(CssParser.Parse(css)).Select(CssAliases.Resolve))
-        {
-            if (value is not ("" or "inherit" or "initial")) style[name] = value;
-        }
-        return style;
-    }
-
-    private static float GetPixels(Style style, string name) =>
-        SvgStyles.ParseLength(style.GetValueOrDefault(name, ""), float.NaN, float.NaN);
-
-    // The outermost element is a line across the label, to which the text is aligned vertically.
-    private bool TryRewrite(List<SvgElement> content, SvgElement fallback)
-    {
-        var frame = content.Count > 1 ? GetStyle(content[1]) : [];
-        (_width, var y) = (GetPixels(frame, "width"), GetPixels(frame, "padding-top"));
-        if (!float.IsFinite(_width + y) || !frame.TryGetValue("align-items", out var alignment)) return false;
-        _lines.Clear();
-        _lines.Add([]);
-        Visit(content[1], [], styles.GetFontSize(fallback));
-        if (styles.Budget < 0) return false;
-        if (_lines[^1].Count == 0) _lines.RemoveAt(_lines.Count - 1);
-        var heights = content.Select(each => GetPixels(GetStyle(each), "max-height"));
-        WriteLines(fallback, y, alignment, heights.FirstOrDefault(float.IsFinite, float.MaxValue));
+        if (!label.IsSupported) return false;
+        var isFaithful = label.IsPlain && SplitWords(label.Text).SequenceEqual(SplitWords(GetText(fallback)));
+        var hasMarkup = label.HasBackground || foreignObject.Html!.Flatten().Count > 1 + HtmlLabel.FrameDepth;
+        if (isFaithful && !hasMarkup) return true;
+        if (label.HasTable || FindBox(label, foreignObject) is not { } box) return isFaithful;
+        var lines = label.Paragraphs.SelectMany(words => Wrap(words, box.Width)).ToList();
+        if (styles.Budget < 0 || !lines.TrueForAll(CanPlaceBackgrounds)) return isFaithful;
+        WriteLines(lines, box, fallback);
         return true;
     }
 
-    // Lines beyond the greatest height are hidden.
-    private void WriteLines(SvgElement fallback, float y, string alignment, float heightMax)
+    private static string[] SplitWords(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+
+    private string GetText(SvgElement text) =>
+        string.Join(' ', SvgRun.FindChunks(text, styles).Select(chunk => string.Concat(chunk.Select(run => run.Text))));
+
+    private static float GetPixels(Dictionary<string, string> style, string name) =>
+        SvgStyles.ParseLength(style.GetValueOrDefault(name, ""), float.NaN, float.NaN);
+
+    // The outermost element is a line across the label, to which the text is aligned vertically. In the files of old
+    // versions, it is a block at the origin.
+    private static Box? FindBox(HtmlLabel label, SvgElement foreignObject)
     {
-        var sizes = _lines.ConvertAll(line => line.Max(word => (float?)word.Size) ?? styles.GetFontSize(fallback));
-        var height = Math.Min(heightMax, sizes.Sum() * LineHeight);
-        y -= alignment.Split(' ')[^1] switch { "center" => height / 2, "flex-end" => height, _ => 0 };
+        if (label.Frames is not [var frame, ..] || foreignObject.Parent!.Children.OfType<SvgElement>().Count() > 2)
+            return null;
+        var heightMax = label.Frames.Select(GetHeightMax).FirstOrDefault(float.IsFinite, float.MaxValue);
+        var (width, y) = (GetPixels(frame, "width"), GetPixels(frame, "padding-top"));
+        if (float.IsFinite(width + y) && frame.TryGetValue("align-items", out var alignment))
+            return new(width, y, alignment.Split(' ')[^1], heightMax);
+        var isOld = frame.GetValueOrDefault("display") == "inline-block" && foreignObject.Get("y") == "";
+        return isOld ? new(width, 0, "flex-start", heightMax) : null;
+    }
+
+    private static float GetHeightMax(Dictionary<string, string> frame) =>
+        GetPixels(frame, frame.ContainsKey("overflow") && !frame.ContainsKey("max-height") ? "height" : "max-height");
+
+    private List<List<HtmlWord>> Wrap(List<HtmlWord> words, float widthMax)
+    {
+        List<List<HtmlWord>> lines = [[]];
+        var used = 0f;
+        foreach (var word in words)
+        {
+            var width = word.Style.Find("white-space") == "nowrap" ? 0 : Measure(word);
+            var mayBreak = word.Text != " " && lines[^1] is [.., var last] && BreakAfter().IsMatch(last.Text);
+            if (mayBreak && used + width > widthMax)
+            {
+                lines.Add([]);
+                used = 0;
+            }
+            lines[^1].Add(word);
+            used += width;
+        }
+        return lines;
+    }
+
+    private float Measure(HtmlWord word) =>
+        styles.Spend(SvgEmojis.FontCost) ? word.Style.Size * (float)fonts.Measure(word.Text, word.Style.Font) : 0;
+
+    // Backgrounds are placed from left to right.
+    private static bool CanPlaceBackgrounds(List<HtmlWord> line) =>
+        line.DistinctBy(word => word.Style.Backgrounds).Count() <= 1
+        || !line.Exists(word => word.Text.EnumerateRunes().Any(Scripts.IsRightToLeft));
+
+    // Lines beyond the greatest height are hidden.
+    private void WriteLines(List<List<HtmlWord>> lines, Box box, SvgElement fallback)
+    {
+        var sizes = lines.ConvertAll(line => line.Max(word => (float?)word.Style.Size) ?? styles.GetFontSize(fallback));
+        var height = Math.Min(box.HeightMax, sizes.Sum() * LineHeight);
+        var y = box.Y - box.Alignment switch { "center" => height / 2, "flex-end" => height, _ => 0 };
         var bottom = y + height;
+        var backgrounds = new SvgElement("g", fallback.Parent);
         fallback.Children.Clear();
-        foreach (var (line, size) in _lines.Zip(sizes))
+        foreach (var (line, size) in lines.Zip(sizes))
         {
             if (y + (size / 2) > bottom) break;
-            Write(line, fallback.Append("tspan", ("x", fallback.Get("x")), ("y", Invariant($"{y + (size * Ascent)}"))));
+            var runs = JoinRuns(line);
+            Write(runs, fallback.Append("tspan", ("x", fallback.Get("x")), ("y", Invariant($"{y + (size * Ascent)}"))));
+            if (runs.Exists(run => run.Style.Backgrounds.Length > 0)) Paint(runs, y, size, fallback, backgrounds);
             y += size * LineHeight;
         }
+        if (backgrounds.Children.Count == 0) return;
+        // A switch would draw only its first child.
+        fallback.Parent!.Name = "g";
+        fallback.Parent.Children.Insert(0, backgrounds);
     }
 
-    private void Visit(SvgElement element, Style outer, float outerSize)
-    {
-        var own = GetStyle(element);
-        if (own.GetValueOrDefault("display") == "none") return;
-        var style = new Style(outer);
-        foreach (var (name, value) in own.Where(each => Inherited.Contains(each.Key))) style[name] = value;
-        var size = SvgStyles.ParseLength(own.GetValueOrDefault("font-size", ""), outerSize, outerSize);
-        if (!float.IsFinite(size)) size = outerSize;
-        style["font-size"] = Invariant($"{size}px");
-
-        if (element.Name == "br") _lines.Add([]);
-        EndBlock(element);
-        foreach (var child in element.Children)
-        {
-            if (child is SvgElement inner) Visit(inner, style, size);
-            else AddWords((string)child, style, size);
-        }
-        EndBlock(element);
-    }
-
-    private void EndBlock(SvgElement element)
-    {
-        if (Blocks.Contains(element.Name) && _lines[^1].Count > 0) _lines.Add([]);
-    }
-
-    private void AddWords(string text, Style style, float size)
-    {
-        var font = SvgStyles.CreateFont(style.GetValueOrDefault);
-        var wraps = style.GetValueOrDefault("white-space") != "nowrap";
-        foreach (var word in Words().Matches(Spaces().Replace(text, " ")).Select(match => match.Value))
-        {
-            var line = _lines[^1];
-            if (word == " " && line is [] or [.., { Text: " " }]) continue;
-            if (!styles.Spend(SvgEmojis.FontCost)) return;
-            var width = wraps ? size * (float)fonts.Measure(word, font) : 0;
-            var mayBreak = word != " " && line is [.., var last] && BreakAfter().IsMatch(last.Text);
-            if (mayBreak && line.Sum(each => each.Width) + width > _width) _lines.Add([]);
-            _lines[^1].Add(new(word, style, size, width));
-        }
-    }
-
-    private static void Write(List<Word> line, SvgElement target)
+    private static List<HtmlWord> JoinRuns(List<HtmlWord> line)
     {
         if (line is [.., { Text: " " }]) line.RemoveAt(line.Count - 1);
+        List<HtmlWord> runs = [];
         for (var (start, end) = (0, 0); start < line.Count; start = end)
         {
             var style = line[start].Style;
             while (end < line.Count && line[end].Style == style) end++;
-            var span = target.Append("tspan");
-            span.AddStyle(style.Select(each => new CssDeclaration(each.Key, each.Value)));
-            if (style.ContainsKey("color")) span.AddStyle([new("fill", "currentColor")]);
-            span.Children.Add(string.Concat(line[start..end].Select(word => word.Text)));
+            runs.Add(new(string.Concat(line[start..end].Select(word => word.Text)), style));
+        }
+        return runs;
+    }
+
+    private static void Write(List<HtmlWord> runs, SvgElement line)
+    {
+        foreach (var run in runs)
+        {
+            var span = line.Append("tspan");
+            span.AddStyle(run.Style.ToSvg());
+            span.Children.Add(run.Text);
         }
     }
 
-    [GeneratedRegex(@"[ \t\r\n]+")]
-    private static partial Regex Spaces();
-
-    // A line can end after a space, a hyphen, or a character of Chinese or Japanese.
-    [GeneratedRegex(@" |[^ \u3000-\u9FFF-]*[\u3000-\u9FFF-]|[^ ]+")]
-    private static partial Regex Words();
+    private void Paint(List<HtmlWord> runs, float y, float size, SvgElement fallback, SvgElement layer)
+    {
+        var widths = runs.ConvertAll(Measure);
+        var share = styles.Inherit(fallback, "text-anchor") switch { "middle" => 0.5f, "end" => 1, _ => 0 };
+        var x = styles.GetLength(fallback, fallback.Attributes.GetValueOrDefault("x", "0"), 0) - (share * widths.Sum());
+        var ofLine = runs[0].Style.Backgrounds.Intersect(runs[^1].Style.Backgrounds).ToList();
+        foreach (var (run, width) in runs.Zip(widths))
+        {
+            foreach (var color in run.Style.Backgrounds)
+            {
+                // The background of a whole line touches that of the next.
+                var top = ofLine.Contains(color) ? y : y + (size * Leading);
+                var outline = Invariant($"M{x} {top}h{width}V{y + (size * LineHeight)}H{x}z");
+                // The first fill remains if the color is invalid.
+                CssDeclaration[] paint = [new("stroke", "none"), new("fill", "none"), new("fill", color)];
+                layer.Append("path", ("d", outline)).AddStyle(run.Style.ToSvg().Concat(paint));
+            }
+            x += width;
+        }
+    }
 
     [GeneratedRegex(@"[ \u3000-\u9FFF-]$")]
     private static partial Regex BreakAfter();
 
-    private sealed record Word(string Text, Style Style, float Size, float Width);
+    /// <param name="Width">The width at which lines wrap, or NaN if they do not.</param>
+    /// <param name="Alignment">The value of <c>align-items</c>, which says where the lines are relative to Y.</param>
+    private sealed record Box(float Width, float Y, string Alignment, float HeightMax);
 }

@@ -11,6 +11,9 @@ internal sealed class ForeignContent
 {
     private static readonly HashSet<string> Pictures = CssText.CreateSet("img svg video input button hr");
 
+    private static readonly (string Attribute, string Property)[] Presentation =
+        [("color", "color"), ("bgcolor", "background-color"), ("face", "font-family"), ("dir", "direction")];
+
     private readonly List<SvgElement> _open = [];
     private SvgElement? _container;
     private int _depth;
@@ -29,19 +32,24 @@ internal sealed class ForeignContent
         {
             (_container, _depth) = (element, xml.Depth);
             _open.Clear();
-            _open.Add(element.Html = new("html", parent: null));
+            _open.Add(element.Html = new("html", element));
         }
     }
 
-    /// <summary>Returns the attributes of the current element that are kept, as CSS.</summary>
-    public static string GetStyle(XmlReader xml) =>
-        xml["color"] is { } color ? $"color:{color};{xml["style"]}" : xml["style"] ?? "";
+    /// <summary>Returns the kept attributes of the current element. Those of presentation become CSS.</summary>
+    public static (string Name, string Value)[] GetAttributes(XmlReader xml)
+    {
+        var presentation = Presentation.Where(each => xml[each.Attribute] is not null)
+            .Select(each => $"{each.Property}:{xml[each.Attribute]};");
+        var style = (xml["hidden"] is null ? "" : "display:none;") + string.Concat(presentation) + xml["style"];
+        return [("style", style), ("class", xml["class"] ?? ""), ("id", xml["id"] ?? "")];
+    }
 
     private void Record(XmlReader xml)
     {
         var level = xml.Depth - _depth;
         _open.RemoveRange(level, _open.Count - level);
-        if (xml.NodeType == XmlNodeType.Element) _open.Add(_open[^1].Append(xml.LocalName, ("style", GetStyle(xml))));
+        if (xml.NodeType == XmlNodeType.Element) _open.Add(_open[^1].Append(xml.LocalName, GetAttributes(xml)));
         else if (xml.HasValue && !_isInCode) _open[^1].Children.Add(xml.Value);
     }
 

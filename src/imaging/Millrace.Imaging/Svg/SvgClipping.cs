@@ -8,10 +8,9 @@ namespace Millrace.Imaging.Svg;
 /// <summary>Rewrites the clipping shapes and the mask properties of CSS as <c>clipPath</c> and <c>mask</c>.</summary>
 internal sealed partial class SvgClipping(SvgDocument document, SvgStyles styles)
 {
-    public static readonly string[] Properties =
-        ["clip-path", "mask", "mask-image", "mask-mode", "-webkit-mask", "-webkit-mask-image"];
+    public static readonly string[] Properties = ["clip-path", "mask", "mask-image", "mask-mode"];
 
-    private static readonly string[] MaskImages = ["mask-image", "-webkit-mask-image", "-webkit-mask", "mask"];
+    private static readonly string[] MaskImages = ["mask-image", "mask"];
     private static readonly SvgBox UnitBox = new(default, Vector2.One);
 
     private readonly SvgGeometry _geometry = new(styles);

@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Text;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
+using Millrace.Imaging.Svg.Css;
 using static System.FormattableString;
 
 namespace Millrace.Imaging.Svg;
@@ -21,6 +22,7 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
     // The reference to the picture of each character, or null if it has no colors.
     private readonly Dictionary<string, string?> _pictures = [];
     private ILookup<string, SvgElement>? _users;
+    private bool? _hasKnownPaints;
 
     /// <summary>Moves each emoji into a span of its own. Returns the spans and their pictures.</summary>
     public Dictionary<SvgElement, string> Separate(SvgElement text, string content)
@@ -52,7 +54,8 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
                 var size = styles.GetFontSize(run.Parent);
                 var y = center.Y + (size * GetHeightOfCenter(run.Parent));
                 var transform = Invariant($"translate({center.X} {y}) scale({size})");
-                layer.Append("use", ("href", picture), ("transform", transform));
+                layer.Append("use", ("href", picture), ("transform", transform))
+                    .Override("opacity", Invariant($"{GetOpacity(run.Parent)}"));
             }
         }
         foreach (var span in spans.Keys) span.Override("visibility", "hidden");
@@ -69,7 +72,40 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
 
     private bool CanPlace(SvgElement text, string content) => text.Parent?.Name != "clipPath"
         && !SvgTextDirection.IsMixed(content)
-        && styles.Inherit(text, "writing-mode") is null or ['h' or 'l' or 'r', ..];
+        && styles.Inherit(text, "writing-mode") is null or ['h' or 'l' or 'r', ..]
+        && (_hasKnownPaints ??= HasKnownPaints());
+
+    // Only librsvg knows the paint that a text gets from a use element or through an unsupported selector.
+    private bool HasKnownPaints()
+    {
+        if (!styles.IsExact(each => each.Name is "fill" or "fill-opacity" && SvgVisibility.Hides(each))) return false;
+        var elements = document.Root.Flatten();
+        var ofText = elements.Where(each => each.Name == "text").SelectMany(GetAncestry)
+            .Select(each => "#" + each.Get("id")).ToHashSet();
+        return !elements.Exists(each => ofText.Contains(each.Reference) && GetAlpha(each, "fill", "black") == 0);
+    }
+
+    private static IEnumerable<SvgElement> GetAncestry(SvgElement element)
+    {
+        for (var ancestor = element; ancestor is not null; ancestor = ancestor.Parent) yield return ancestor;
+    }
+
+    // An emoji keeps its colors, but is only as opaque as the paint of its text.
+    private float GetOpacity(SvgElement span)
+    {
+        var opacity = Math.Max(GetAlpha(span, "fill", "black"), GetAlpha(span, "stroke", "none"));
+        for (var element = span; element.Name != "text"; element = element.Parent!)
+            opacity *= CssColors.ParseOpacity(styles.Find(element, "opacity"));
+        return opacity;
+    }
+
+    private float GetAlpha(SvgElement element, string paint, string initial)
+    {
+        var color = styles.Inherit(element, paint) ?? initial;
+        if (color.Equals("currentColor", StringComparison.OrdinalIgnoreCase))
+            color = styles.Inherit(element, "color") ?? "black";
+        return CssColors.GetAlpha(color) * CssColors.ParseOpacity(styles.Inherit(element, paint + "-opacity"));
+    }
 
     private string? FindPicture(string character)
     {
@@ -175,8 +211,8 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
             return layer;
         }
         var both = new SvgElement("g", parent);
-        if (text.Attributes.TryGetValue("systemLanguage", out var languages))
-            both.Attributes["systemLanguage"] = languages;
+        if (text.Attributes.TryGetValue("requiredExtensions", out var extensions))
+            both.Attributes["requiredExtensions"] = extensions;
         both.Children.AddRange([text, layer]);
         parent.Children[index] = both;
         foreach (var use in users) use.Attributes["href"] = document.Refer(both);

@@ -25,7 +25,7 @@ internal sealed partial class SvgFeatures
     // These properties are ignored, which matters unless they have a neutral value.
     private static readonly HashSet<string> Properties = CssText.CreateSet(
         """
-        offset text-shadow word-spacing font-size-adjust font-feature-settings font-variation-settings font-variant-caps
+        text-shadow word-spacing font-size-adjust font-feature-settings font-variation-settings font-variant-caps
         font-variant-numeric text-decoration-style text-orientation
         """);
 
@@ -48,8 +48,11 @@ internal sealed partial class SvgFeatures
     private readonly HashSet<string> _used = [];
     private readonly HashSet<string> _computed = [];
 
-    /// <summary>Whether a rule that librsvg ignores would hide elements.</summary>
+    /// <summary>Whether a rule that librsvg ignores may hide or show content.</summary>
     public bool HasIgnoredHidingRule { get; private set; }
+
+    /// <summary>Whether a declaration satisfies <see cref="CssProperties.IsUnknown"/>.</summary>
+    public bool HasUnknownProperty { get; private set; }
 
     /// <summary>
     /// Returns whether <see cref="FindUnsupported"/> has seen one of some properties with a value that may need
@@ -64,7 +67,7 @@ internal sealed partial class SvgFeatures
         return false;
     }
 
-    /// <summary>Returns whether <see cref="FindUnsupported"/> has seen a function as a property's value.</summary>
+    /// <summary>Returns whether <see cref="FindUnsupported"/> has seen a value that must be computed.</summary>
     public bool Computes(string property) => _computed.Contains(property);
 
     public ImageWarnings FindUnsupported(SvgElement root) => Combine(root.Flatten().Select(element =>
@@ -116,8 +119,12 @@ internal sealed partial class SvgFeatures
     private static bool PositionsCharacters(string name, string value) =>
         name == "textLength" || (name == "rotate" && value != "0");
 
-    private ImageWarnings CheckCss(List<CssItem> items) =>
-        Combine(CssDeclaration.From(items).Select(CheckProperty)) | Combine(items.Select(CheckRule));
+    private ImageWarnings CheckCss(List<CssItem> items)
+    {
+        var declarations = CssDeclaration.From(items).ToList();
+        HasUnknownProperty |= declarations.Exists(CssProperties.IsUnknown);
+        return Combine(declarations.Select(CheckProperty)) | Combine(items.Select(CheckRule));
+    }
 
     private ImageWarnings CheckRule(CssItem item)
     {
@@ -130,12 +137,13 @@ internal sealed partial class SvgFeatures
     {
         var ignored = rule.Block!.Where(item => item.IsStyleRule).ToList();
         if (UnsupportedSelector().IsMatch(rule.Text)) ignored.Add(rule);
-        HasIgnoredHidingRule |= !SvgSelector.NeedsState(rule.Text) && ignored.Exists(Hides);
+        HasIgnoredHidingRule |= !SvgSelector.NeedsState(rule.Text) && ignored.Exists(AffectsContent);
         return CheckCss(rule.Block!) | (ignored.Count > 0 ? ImageWarnings.SvgCss : ImageWarnings.None);
     }
 
-    private static bool Hides(CssItem rule) => !SvgSelector.NeedsState(rule.Text)
-        && CssDeclaration.From(rule.Block!).Any(SvgVisibility.Hides);
+    private static bool AffectsContent(CssItem rule) => !SvgSelector.NeedsState(rule.Text)
+        && CssDeclaration.From(rule.Block!)
+            .Any(each => SvgVisibility.Hides(each) || CssProperties.AffectsContent(each.Name));
 
     private ImageWarnings CheckProperty(CssDeclaration declaration)
     {
@@ -143,13 +151,18 @@ internal sealed partial class SvgFeatures
         // A variable is checked where its value has been substituted.
         if (declaration.IsVariable) return ImageWarnings.None;
         if (CssAliases.Opacities.Contains(name)) value = CssAliases.Resolve(declaration).Value;
-        if (CssMath.IsFunction(value)) _computed.Add(name);
+        if (name is not ("d" or "points") && CssMath.IsComputed(value)) _computed.Add(name);
         if (IsIgnoredValue(name, value)) return ImageWarnings.SvgCss;
-        if (NeutralValues.Contains(value)) return ImageWarnings.None;
-        if (name is not ("clip-path" or "mask") || !PlainReference().IsMatch(value)) _used.Add(name);
+        if (IsNeutral(name, value)) return ImageWarnings.None;
+        if (!IsPlainReference(name, value)) _used.Add(name);
         if (CssText.HasExternalReference(value)) return ImageWarnings.SvgExternalReference;
         return IsUnsupported(name, value) ? ImageWarnings.SvgCss : ImageWarnings.None;
     }
+
+    private static bool IsNeutral(string name, string value) => name != "scale" && NeutralValues.Contains(value);
+
+    private static bool IsPlainReference(string name, string value) =>
+        name is "clip-path" or "mask" && PlainReference().IsMatch(value);
 
     private static bool IsUnsupported(string name, string value) =>
         Properties.Contains(name) || HasUnsupportedFunction(value) || ViewportLength().IsMatch(value);

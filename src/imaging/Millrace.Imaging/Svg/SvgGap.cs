@@ -24,7 +24,7 @@ public sealed record SvgGap(SvgElement Element, string Reason, bool IsDrawn = fa
         "The SVG is blank without its animation or its unsupported CSS. Use attributes with plain values.";
 
     public const string Size =
-        "The SVG has a size with calc() or a similar function that cannot be computed. Use a plain length.";
+        "The SVG has a length with calc() or a similar function that cannot be computed. Use a plain length.";
 
     public const string Opacity =
         "The SVG has an opacity with a function that cannot be computed, such as sin(). Use a plain number.";
@@ -45,11 +45,16 @@ public sealed record SvgGap(SvgElement Element, string Reason, bool IsDrawn = fa
         "The SVG has a CSS mask with a gradient, an image or several layers. Use a mask element.";
 
     public const string Selector =
-        "The SVG hides content with an unsupported selector, such as :is() or a nested rule. Use a class.";
+        "The SVG hides, shows or moves content with an unsupported selector, such as :is() or a nested rule. Use a "
+        + "class.";
+
+    public const string Variable =
+        "The SVG hides, shows or moves content with a CSS variable that differs between use elements. Use plain "
+        + "values.";
 
     public const string Label =
-        "The SVG has an HTML label, such as a table or a numbered list, whose fallback is shortened or simplified. "
-        + "Export the labels as SVG text.";
+        "The SVG has an HTML label with a table, a numbered list, an image or unsupported CSS, whose fallback is "
+        + "shortened or simplified. Export the labels as SVG text.";
 
     public const string Direction =
         "The SVG has spans of right-to-left and left-to-right words, whose order would change. Set the attribute "
@@ -57,4 +62,8 @@ public sealed record SvgGap(SvgElement Element, string Reason, bool IsDrawn = fa
 
     public const string Color =
         "The SVG has a color function without a fallback, such as oklch() or color-mix(). Use rgb() or a hex color.";
+
+    /// <summary>Returns the reason for some names of CSS properties.</summary>
+    public static string DescribeProperties(IEnumerable<string> names) =>
+        $"The SVG has unsupported CSS properties that may hide content ({string.Join(", ", names)}). Remove them.";
 }

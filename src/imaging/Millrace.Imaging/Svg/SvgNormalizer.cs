@@ -16,6 +16,9 @@ public sealed partial class SvgNormalizer(ISvgFonts fonts)
     private const long CssBudget = 20_000_000;
     private const string Baseline = "alignment-baseline";
 
+    private static readonly string[] Rewritten =
+        [.. SvgClipping.Properties, .. SvgTransforms.Modifiers, "text-transform", "font-variant-position"];
+
     private long _budget = CssBudget;
     private double _rootFontSize;
     private ImageWarnings _warnings;
@@ -26,6 +29,9 @@ public sealed partial class SvgNormalizer(ISvgFonts fonts)
         var (root, size) = (document.Root, document.Size);
         var elements = root.Flatten();
         foreach (var sheet in elements.Where(each => each.Name == "style")) SvgConditions.Apply(sheet, size);
+        elements.ForEach(SvgPolyfills.ApplyConstantAnimation);
+        elements.ForEach(SvgPolyfills.ApplyLanguage);
+        var variables = SvgVariableUses.FindDecisive(elements);
         _warnings = SvgVariables.Apply(root, ref _budget) ? ImageWarnings.None : ImageWarnings.SvgCssVariable;
         var features = new SvgFeatures();
         _warnings |= features.FindUnsupported(root);
@@ -40,10 +46,9 @@ public sealed partial class SvgNormalizer(ISvgFonts fonts)
         FindGaps(document, elements, rules);
 
         var styles = new SvgStyles(rules, size, _budget);
-        var visibility = new SvgVisibility(document, styles);
-        visibility.CheckConditions(elements, SvgConditions.FindUndecided(elements));
-        if (CssAliases.Opacities.Any(features.Computes)) visibility.CheckOpacities(elements, rules);
-        new SvgSizes(document, styles, features).Apply(elements);
+        CheckVisibility(new(document, styles, variables), elements, features);
+        if (HasUnappliedRule(features, styles)) document.AddWrong(document.Root, SvgGap.Selector);
+        new SvgSizes(document, styles, features).Apply();
         RewriteShapes(document, elements, features, styles);
         RewriteText(document, elements, features, styles);
         if (styles.Budget < 0 && _budget >= 0) _warnings |= ImageWarnings.SvgCss;
@@ -59,14 +64,30 @@ public sealed partial class SvgNormalizer(ISvgFonts fonts)
         document.Warnings |= _warnings;
     }
 
+    private static void CheckVisibility(SvgVisibility visibility, List<SvgElement> elements, SvgFeatures features)
+    {
+        visibility.CheckConditions(elements, SvgConditions.FindUndecided(elements));
+        visibility.CheckVariables(elements);
+        if (CssAliases.Opacities.Any(features.Computes)) visibility.CheckOpacities(elements);
+        if (features.HasUnknownProperty) visibility.CheckUnknownProperties(elements);
+    }
+
+    // Rewriting needs a selector that SvgSelector supports. librsvg has more, and applies a plain transform itself.
+    private static bool HasUnappliedRule(SvgFeatures features, SvgStyles styles)
+    {
+        if (features.HasIgnoredHidingRule) return true;
+        if (Array.Exists(Rewritten, name => features.Uses(name) && !styles.IsExact(name))) return true;
+        if (!features.Uses("transform")) return false;
+        var isCombined = features.Uses(SvgTransforms.Modifiers);
+        return !styles.IsExact(
+            each => each.Name == "transform" && (isCombined || !SvgTransformList.IsPlain(each.Value)));
+    }
+
     private void RewriteShapes(SvgDocument document, List<SvgElement> elements, SvgFeatures features, SvgStyles styles)
     {
-        bool IsInexact(string property) => features.Uses(property) && !styles.IsExact(property);
-        if (features.Uses(SvgTransforms.Properties)) new SvgTransforms(document, styles).Apply(elements);
+        if (features.Uses(["transform", .. SvgTransforms.Modifiers]))
+            new SvgTransforms(document, styles).Apply(elements);
         if (features.Uses(SvgClipping.Properties)) new SvgClipping(document, styles).Apply(elements);
-        if (SvgTransforms.Properties.Append("text-transform").Any(IsInexact)) _warnings |= ImageWarnings.SvgCss;
-        if (features.HasIgnoredHidingRule || SvgClipping.Properties.Any(IsInexact))
-            document.AddWrong(document.Root, SvgGap.Selector);
         foreach (var shape in elements.Where(each => each.Attributes.ContainsKey("pathLength")))
         {
             if (!SvgPolyfills.TryApplyPathLength(shape, styles)) _warnings |= ImageWarnings.SvgPathLength;

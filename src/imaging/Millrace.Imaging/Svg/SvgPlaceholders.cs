@@ -50,7 +50,8 @@ public sealed class SvgPlaceholders
     // The element may be invisible only because of the gap.
     private static string GetRevealingStyle(string reason) => reason switch
     {
-        SvgGap.Condition => "display:inline!important;visibility:visible!important;opacity:1!important",
+        SvgGap.Condition =>
+            "display:inline!important;visibility:visible!important;" + GetRevealingStyle(SvgGap.Opacity),
         SvgGap.Opacity => string.Concat(CssAliases.Opacities.Select(name => name + ":1!important;")),
         _ => "",
     };
@@ -72,9 +73,12 @@ public sealed class SvgPlaceholders
         return element;
     }
 
+    // The unknown length may be what gives the element its area, or what moves it onto the page.
     private static SvgElement Enlarge(SvgElement shape)
     {
-        foreach (var size in SvgSizes.Extents) shape.Override(size, "50%");
+        foreach (var size in (string[])["width", "height", "r", "rx", "ry", "x2", "y2"])
+            shape.Override(size, shape.Attributes[size] = "50%");
+        if (shape.Name is "text" or "tspan") (shape.Attributes["x"], shape.Attributes["y"]) = ("50%", "50%");
         shape.Override("font-size", "16px");
         shape.Override("stroke-width", "1");
         return shape;

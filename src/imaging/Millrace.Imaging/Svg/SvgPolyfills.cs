@@ -23,6 +23,25 @@ internal static partial class SvgPolyfills
         return [.. paths.Where(path => path.Get("d") == "").Select(path => new SvgGap(path, SvgGap.PathData))];
     }
 
+    /// <summary>Decides <c>systemLanguage</c> like a browser in English. librsvg would ask the environment.</summary>
+    public static void ApplyLanguage(SvgElement element)
+    {
+        if (!element.Attributes.Remove("systemLanguage", out var languages)) return;
+        if (CssText.SplitWords(languages.ToLowerInvariant()).Any(tag => tag.Split('-')[0] == "en")) return;
+        element.Attributes["requiredExtensions"] = "unsupported";
+        element.Override("display", "none");
+    }
+
+    /// <summary>Applies a <c>set</c> element that hides or shows its parent from the start and forever.</summary>
+    public static void ApplyConstantAnimation(SvgElement element)
+    {
+        if (element is not { Name: "set", Reference: "", Parent: { } target }) return;
+        var isConstant = element.Get("begin") is "" or "0" or "0s"
+            && element.Get("dur") + element.Get("end") is "" or "indefinite";
+        var name = element.Get("attributeName");
+        if (isConstant && SvgVisibility.IsSwitchOrPaint(name)) target.Override(name, element.Get("to"));
+    }
+
     /// <summary>Gives each symbol the size that it has in a browser.</summary>
     public static void ApplySymbolSizes(List<SvgElement> elements)
     {

@@ -162,7 +162,7 @@ public sealed class SvgReader(long bytesMax, long memoryBytesMax = long.MaxValue
         _elements += xml.LocalName == "text" ? ElementsPerText : 1;
         if (parent is null || (xml.NamespaceURI != SvgNamespace && xml.NamespaceURI != rootNamespace))
         {
-            _characters += ForeignContent.GetStyle(xml).Length;
+            _characters += ForeignContent.GetAttributes(xml).Sum(each => each.Value.Length);
             return null;
         }
         var element = ReadElement(xml, parent);

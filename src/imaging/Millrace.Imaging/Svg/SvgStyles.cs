@@ -12,8 +12,8 @@ internal sealed class SvgStyles(List<CssItem> rules, SvgSize size, long budget)
     // Browsers accept these properties only in CSS.
     private static readonly HashSet<string> NoAttributes = CssText.CreateSet(
         """
-        transform transform-box translate rotate scale offset-path mask-image mask-mode -webkit-mask -webkit-mask-image
-        text-transform white-space
+        transform transform-box translate rotate scale offset-path offset mask-image mask-mode text-transform
+        white-space
         """);
 
     private readonly Dictionary<string, SvgCascade> _cascades = [];
@@ -31,6 +31,9 @@ internal sealed class SvgStyles(List<CssItem> rules, SvgSize size, long budget)
 
     /// <summary>Returns whether all rules that set a property have supported selectors.</summary>
     public bool IsExact(string name) => GetCascade(name).IsExact;
+
+    /// <summary>Returns whether all rules with some declarations have supported selectors.</summary>
+    public bool IsExact(Func<CssDeclaration, bool> isRelevant) => Select(isRelevant).IsExact;
 
     /// <summary>Returns the value that CSS or an attribute gives the element itself, or null.</summary>
     public string? Find(SvgElement element, string name)
@@ -54,12 +57,18 @@ internal sealed class SvgStyles(List<CssItem> rules, SvgSize size, long budget)
     public void Override(SvgElement element, string name, string value) =>
         element.Override(name, _values[(element, name)] = value);
 
+    /// <summary>Selects some declarations of the document's rules for <see cref="Match"/>.</summary>
+    public SvgCascade Select(Func<CssDeclaration, bool> isRelevant) => Select(rules, isRelevant);
+
     /// <summary>Selects some declarations of any rules for <see cref="Match"/>.</summary>
     public SvgCascade Select(List<CssItem> candidates, Func<CssDeclaration, bool> isRelevant) =>
         new(candidates, isRelevant, ref _budget);
 
     /// <summary>Returns the selected declarations whose rules match an element.</summary>
     public List<CssDeclaration> Match(SvgCascade cascade, SvgElement element) => cascade.Find(element, [], ref _budget);
+
+    /// <summary>Like <see cref="Match"/>, but includes the style attribute.</summary>
+    public List<CssDeclaration> Cascade(SvgCascade cascade, SvgElement element) => cascade.Find(element, ref _budget);
 
     /// <summary>Returns the value of the element or of its nearest ancestor that has one, or null.</summary>
     public string? Inherit(SvgElement element, string name) =>

@@ -19,11 +19,17 @@ internal sealed partial class SvgText(SvgDocument document, SvgStyles styles, Sv
     public void Apply(List<SvgElement> elements)
     {
         var all = new StringBuilder();
-        foreach (var element in elements.Where(each => each.Attributes.ContainsKey("lang")))
-            element.Attributes.TryAdd("xml:lang", element.Get("lang"));
+        elements.ForEach(ApplyLanguage);
         foreach (var text in elements.Where(each => each.Name == "text")) all.Append(Rewrite(text));
         if (Scripts.GetImpliedLanguage(all.ToString()) is { } language)
             document.Root.Attributes.TryAdd("xml:lang", language);
+    }
+
+    // librsvg reads only xml:lang, and ignores the name of a locale such as ja_JP.
+    private static void ApplyLanguage(SvgElement element)
+    {
+        var language = element.Attributes.GetValueOrDefault("xml:lang") ?? element.Get("lang");
+        if (language.Length > 0) element.Attributes["xml:lang"] = language.Replace('_', '-');
     }
 
     // Returns the characters.

@@ -34,6 +34,9 @@ internal static partial class SvgTransformList
     /// <summary>Returns whether a list has only the functions and the plain numbers of the attribute.</summary>
     public static bool IsAttribute(string list) => AttributeSyntax().IsMatch(list);
 
+    /// <summary>Returns whether librsvg understands a CSS value without rewriting.</summary>
+    public static bool IsPlain(string list) => PlainSyntax().IsMatch(list);
+
     private static Matrix3x2? Move(string name, string[] words, Vector2 box) => (name, words) switch
     {
         ("translate" or "translatex", [var x]) => Matrix3x2.CreateTranslation(Read(x, box.X), 0),
@@ -81,6 +84,9 @@ internal static partial class SvgTransformList
 
     [GeneratedRegex(@"^(?>matrix|translate|scale|rotate|skew[XY]|[-+0-9.eE\s,()])*$")]
     private static partial Regex AttributeSyntax();
+
+    [GeneratedRegex(@"^(?>none|matrix|(?:translate|scale|skew)[XY]?|rotate|px|deg|[-+0-9.\s,()])*$")]
+    private static partial Regex PlainSyntax();
 
     [GeneratedRegex(@"(?:translate|rotate|skew)[XYZ]?\((?>\s*)(?!-?0*\.?0*[\s,)])(?>[-+.0-9]+)[\s,)]")]
     private static partial Regex MissingUnit();

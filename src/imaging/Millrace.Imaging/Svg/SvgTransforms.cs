@@ -1,14 +1,15 @@
 using System.Numerics;
-using Millrace.Imaging.Conversions;
+using System.Text.RegularExpressions;
 using Millrace.Imaging.Svg.Css;
 
 namespace Millrace.Imaging.Svg;
 
 /// <summary>Combines the transform properties of CSS, including their origin, into the attribute.</summary>
-internal sealed class SvgTransforms(SvgDocument document, SvgStyles styles)
+internal sealed partial class SvgTransforms(SvgDocument document, SvgStyles styles)
 {
-    public static readonly string[] Properties =
-        ["transform", "transform-origin", "transform-box", "translate", "rotate", "scale", "offset-path"];
+    /// <summary>The properties that are combined with <c>transform</c>.</summary>
+    public static readonly string[] Modifiers =
+        ["transform-origin", "transform-box", "translate", "rotate", "scale", "offset", "offset-path"];
 
     private static readonly string[] Separate = ["translate", "rotate", "scale"];
     private static readonly string[] Centers = ["center", "center center", "50%", "50% 50%"];
@@ -32,21 +33,23 @@ internal sealed class SvgTransforms(SvgDocument document, SvgStyles styles)
     private void CheckRoot(SvgElement root)
     {
         var origin = styles.Find(root, "transform-origin") ?? "center";
-        var hasOtherOrigin = !Centers.Contains(origin) && !SvgFeatures.IsTopLeft(origin) && GetList(root).Length > 0;
-        if (hasOtherOrigin || GetSeparateList(root).Length > 0 || GetList(root).Contains('%'))
-            document.Warnings |= ImageWarnings.SvgCss;
+        var hasOtherOrigin = !Centers.Contains(origin) && !SvgFeatures.IsTopLeft(origin);
+        var list = GetList(root);
+        var unapplied = GetSeparateList(root) + (hasOtherOrigin || MayBeValid(list) ? list : "");
+        if (SvgTransformList.Parse(unapplied, Vector2.One) is not { IsIdentity: true })
+            document.AddWrong(root, SvgGap.Transform);
     }
 
     private bool TryRewrite(SvgElement element)
     {
-        if (styles.Find(element, "offset-path") is not (null or "none")) return false;
-        var list = GetSeparateList(element) + GetList(element);
+        if (FollowsPath(element)) return false;
+        var list = ResolveFontUnits(element, GetSeparateList(element) + GetList(element));
         var origin = GetOrigin(element);
         var boxName = GetBoxName(element);
         var isPlainAttribute = list == element.Get("transform") && origin is null && boxName == "view-box";
         if (list.Length == 0 || isPlainAttribute) return true;
         var box = _geometry.GetBox(element, boxName);
-        if (SvgTransformList.Parse(list, box?.Size) is not { } matrix) return !MayBeValid(list);
+        if (SvgTransformList.Parse(list, box?.Size) is not { } matrix) return IsLeftToLibrsvg(element, list);
         if (GetCenter(element, origin, box, matrix) is not { } center) return false;
         Write(element, Matrix3x2.CreateTranslation(-center) * matrix * Matrix3x2.CreateTranslation(center));
         return true;
@@ -63,7 +66,18 @@ internal sealed class SvgTransforms(SvgDocument document, SvgStyles styles)
     private string GetBoxName(SvgElement element) =>
         styles.Find(element, "transform-box") is [.., '-', 'b', 'o', 'x'] name ? name : "view-box";
 
-    private static bool MayBeValid(string list) => list.Contains('%') || SvgFeatures.HasUnsupportedFunction(list);
+    private bool FollowsPath(SvgElement element) =>
+        styles.Find(element, "offset-path") is not (null or "none")
+        || styles.Find(element, "offset")?.Contains('(') == true;
+
+    private bool IsLeftToLibrsvg(SvgElement element, string list) =>
+        GetSeparateList(element).Length == 0 && !MayBeValid(list);
+
+    private static bool MayBeValid(string list) =>
+        list.Contains('%') || SvgFeatures.HasUnsupportedFunction(list) || CssMath.IsComputed(list);
+
+    private string ResolveFontUnits(SvgElement element, string list) => FontLength().Replace(
+        list, length => FormattableString.Invariant($"{styles.GetLength(element, length.Value, 0)}px"));
 
     // Returns null if the center matters and is unknown. Browsers ignore an invalid origin.
     private Vector2? GetCenter(SvgElement element, string? origin, SvgBox? box, Matrix3x2 matrix)
@@ -83,9 +97,18 @@ internal sealed class SvgTransforms(SvgDocument document, SvgStyles styles)
 
     private string GetSeparateList(SvgElement element) => string.Concat(
         from name in Separate
-        let function = $"{name}({styles.Find(element, name)})"
-        where function.Any(char.IsAsciiDigit) && !SvgTransformList.LacksUnit(function)
+        let value = styles.Find(element, name) ?? ""
+        where value.Any(char.IsAsciiDigit) && !CssScope.UsesVariable(value)
+        let function = GetFunction(name, value)
+        where !SvgTransformList.LacksUnit(function)
         select function);
+
+    private static string GetFunction(string name, string value) => (name, CssText.SplitWords(value)) switch
+    {
+        ("rotate", [var axis and ("x" or "y" or "z"), var angle]) => $"rotate{axis}({angle})",
+        ("rotate", [_, _, ..]) => $"rotate3d({value})",
+        _ => $"{name}({value})",
+    };
 
     private static void Write(SvgElement element, Matrix3x2 m)
     {
@@ -93,4 +116,7 @@ internal sealed class SvgTransforms(SvgDocument document, SvgStyles styles)
         element.Attributes["transform"] = matrix;
         element.Override("transform", matrix);
     }
+
+    [GeneratedRegex("(?<![0-9.])[0-9.]+em")]
+    private static partial Regex FontLength();
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Millrace.Imaging.Svg.Css;
@@ -40,7 +39,7 @@ internal static partial class CssAliases
     public static IEnumerable<CssDeclaration> ExpandFont(CssDeclaration declaration)
     {
         if (declaration.Name != "font") return [declaration];
-        if (FontShorthand().Match(declaration.Value) is not { Success: true } font) return [];
+        if (FontShorthand().Match(declaration.Value) is not { Success: true } font) return [declaration];
         return ((string[])["style", "weight", "size", "family"])
             .Select(part => new CssDeclaration("font-" + part, font.Groups[part].Value));
     }
@@ -60,21 +59,15 @@ internal static partial class CssAliases
             "font" or "font-family" => value.Replace("emoji", "unused", StringComparison.OrdinalIgnoreCase),
             // Some optimizers flatten a gradient completely, and browsers then paint its last color.
             "gradientTransform" when RightAngleSkew().IsMatch(value) => "scale(0.001)",
-            _ when Opacities.Contains(name) && CssMath.IsFunction(value) => ComputeOpacity(value),
+            _ when Opacities.Contains(name) && CssMath.IsComputed(value) => ComputeOpacity(value),
             _ => ChooseLight(value),
         };
     }
 
     private static string ComputeOpacity(string function)
     {
-        var opacity = CssMath.Evaluate(function, ParseFraction);
+        var opacity = CssMath.Evaluate(function, CssColors.ParseFraction);
         return float.IsNaN(opacity) ? function : FormattableString.Invariant($"{Math.Clamp(opacity, 0, 1)}");
-    }
-
-    private static float ParseFraction(string text)
-    {
-        if (!float.TryParse(text.TrimEnd('%'), CultureInfo.InvariantCulture, out var number)) return float.NaN;
-        return text.EndsWith('%') ? number / 100 : number;
     }
 
     private static string ChooseLight(string value) =>

@@ -4,6 +4,8 @@ namespace Millrace.Imaging.Svg.Css;
 /// <param name="Name">The property in lowercase, or a case-sensitive variable name such as <c>--accent</c>.</param>
 internal readonly record struct CssDeclaration(string Name, string Value, bool IsImportant = false)
 {
+    private const string WebKit = "-webkit-";
+
     public bool IsVariable => Name.StartsWith("--", StringComparison.Ordinal);
 
     /// <summary>Returns the declarations among the items of a block or a style attribute.</summary>
@@ -21,8 +23,14 @@ internal readonly record struct CssDeclaration(string Name, string Value, bool I
         var mark = value.LastIndexOf('!');
         var isImportant = mark >= 0
             && value.AsSpan(mark + 1).Trim().Equals("important", StringComparison.OrdinalIgnoreCase);
-        return new(
-            name.StartsWith("--", StringComparison.Ordinal) ? name : name.ToLowerInvariant(),
-            isImportant ? value[..mark].TrimEnd() : value, isImportant);
+        return new(Normalize(name), isImportant ? value[..mark].TrimEnd() : value, isImportant);
+    }
+
+    // Browsers accept the prefix of WebKit as another name of the same property.
+    private static string Normalize(string name)
+    {
+        if (name.StartsWith("--", StringComparison.Ordinal)) return name;
+        var lowercase = name.ToLowerInvariant();
+        return lowercase.StartsWith(WebKit, StringComparison.Ordinal) ? lowercase[WebKit.Length..] : lowercase;
     }
 }

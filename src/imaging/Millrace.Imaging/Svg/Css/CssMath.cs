@@ -10,8 +10,16 @@ internal sealed partial class CssMath(Queue<string> tokens, Func<string, float> 
 
     private static readonly Quantity Invalid = new(float.NaN, 0);
 
-    /// <summary>Returns whether a number or a length is a function. Variables have their own warning.</summary>
-    public static bool IsFunction(string value) => value.Contains('(') && !CssScope.UsesVariable(value);
+    /// <summary>
+    /// Returns whether a value has a mathematical function or a unit that librsvg lacks. A value with a variable is
+    /// checked after the substitution.
+    /// </summary>
+    public static bool IsComputed(string value) => !CssScope.UsesVariable(value)
+        && !value.StartsWith("url(", StringComparison.Ordinal) && FunctionOrUnit().IsMatch(value);
+
+    /// <summary>Returns whether browsers ignore a function too, as in <c>calc(100% - 20)</c>.</summary>
+    public static bool IsInvalid(string value) => value.Length <= LengthMax && !OtherName().IsMatch(value)
+        && float.IsNaN(Evaluate(value, operand => Operand().IsMatch(operand) ? 1 : float.NaN));
 
     /// <summary>Returns the value of a function, or NaN if it is invalid or unsupported.</summary>
     /// <param name="parseOperand">Converts a number with its unit, or returns NaN.</param>
@@ -72,6 +80,21 @@ internal sealed partial class CssMath(Queue<string> tokens, Func<string, float> 
 
     [GeneratedRegex(@"[a-z]*\(|[^\s()*/,]+|\S")]
     private static partial Regex Token();
+
+    [GeneratedRegex(
+        """
+        \b(?:calc|min|max|clamp|round|mod|rem|abs|sign|a?sin|a?cos|a?tan2?|pow|sqrt|hypot|log|exp|env|attr|if)\(
+        | [0-9](?:[sld]?v(?:w|h|i|b|min|max)|cq[a-z]{1,3}|r?lh|cap|ic)\b
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex FunctionOrUnit();
+
+    // A function or a constant that cannot be evaluated.
+    [GeneratedRegex(@"\b(?!(?:calc|min|max|clamp)\()[a-zA-Z]")]
+    private static partial Regex OtherName();
+
+    [GeneratedRegex(@"^[-+]?[.0-9]+(?:e[-+]?[0-9]+)?[a-z%]*$")]
+    private static partial Regex Operand();
 
     /// <param name="Dimension">The power of the unit: 0 for a number, and 1 for a length or a percentage.</param>
     private readonly record struct Quantity(float Value, int Dimension);
