@@ -70,7 +70,7 @@ public sealed class TextScriptTests(Kernels kernels)
     [InlineData("这" + Han, "zh-CN", "ja")]
     [InlineData("這直骨角今。", "zh-TW", "ja")]
     [InlineData("につかう" + Han, "ja", "zh")]
-    [InlineData("駅直骨角今", "ja", "zh")]
+    [InlineData("駅直骨角今", "ja_JP", "zh_CN")]
     [InlineData("한직" + Han, "ko", "zh")]
     public async Task HanCharacters_HaveTheFormsOfTheImpliedOrNamedLanguage(string text, string implied, string other)
     {
@@ -90,6 +90,13 @@ public sealed class TextScriptTests(Kernels kernels)
 
         Assert.True(image is { IsDamaged: false, Warnings: ImageWarnings.None });
     }
+
+    [Theory]
+    [InlineData("Anna & Bob", "Anna &amp; Bob")]
+    [InlineData("<b>R&D;</b> &", "<b>R&amp;D;</b> &amp;")]
+    [InlineData("Caf&eacute; &lt;3", "Café &#60;3")]
+    public async Task Ampersand_ThatStartsNoKnownReference_IsDrawn(string text, string escaped) =>
+        Assert.Equal((await DrawAsync(escaped)).Rgba, (await DrawAsync(text)).Rgba);
 
     private static IEnumerable<int> FindInkOfLastLine(Raster image) => Enumerable.Range(0, image.Width)
         .Where(x => Enumerable.Range(image.Height - 10, 10).Any(y => image[x, y].Red < 160));

@@ -222,7 +222,6 @@ public sealed class WatermarkTests(Kernels kernels)
 
     [Theory]
     [InlineData("text:<b>open")]
-    [InlineData("text:Anna & Bob")]
     [InlineData("text:<span size='999999'>WWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWWW</span>")]
     [Trait("Suite", "engines")]
     public async Task Text_WhenRenderingFails_ReportsWatermarkFailure(string text)

@@ -53,7 +53,7 @@ public static partial class WatermarkMarkup
                     =["'][\w\#%.]*["']
                 | (?>font_)?size=["'](?>\d{1,6}|medium|(?>xx?-)?(?>small|large))["']
                 | (?>font_)?weight=["'](?>bold|normal)["']
-                | lang=["'][a-zA-Z]{2,3}(?>-[a-zA-Z0-9]{2,8}){0,2}["']
+                | lang=["'][a-zA-Z]{2,3}(?>[-_][a-zA-Z0-9]{2,8}){0,2}["']
                 | letter_spacing=["']-?\d{1,6}["']
             ))* >
         )*\z

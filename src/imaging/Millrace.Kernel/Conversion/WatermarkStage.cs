@@ -48,7 +48,7 @@ internal static class WatermarkStage
     }
 
     private static string DescribeFailure(Watermark watermark) => watermark.IsText
-        ? "The watermark text cannot be rendered. The markup may be invalid (write & as &amp;), the text may be too "
-            + "large, or the worker may have no fonts installed."
+        ? "The watermark text cannot be rendered. A tag may be unclosed or invalid, the text may be too large, "
+            + "or the worker may have no fonts installed."
         : "The watermark is damaged: its pixel data is truncated or cannot be decoded.";
 }

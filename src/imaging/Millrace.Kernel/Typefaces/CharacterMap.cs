@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 using static System.Buffers.Binary.BinaryPrimitives;
 
@@ -29,8 +30,9 @@ internal static class CharacterMap
     private static long[] FindFaces(SafeFileHandle font)
     {
         var header = Read(font, 0, DirectoryBytesMax);
-        if (header.AsSpan(0, 4) is [0, 1, 0, 0] or [(byte)'O', (byte)'T', ..] or [(byte)'t', (byte)'r', ..]) return [0];
-        if (!header.AsSpan().StartsWith("ttcf"u8)) return [];
+        var signature = Encoding.Latin1.GetString(header, 0, 4);
+        if (signature is "\0\u0001\0\0" or "OTTO" or "true") return [0];
+        if (signature != "ttcf") return [];
         var count = (int)Math.Min(ReadUInt32BigEndian(header.AsSpan(8)), FacesMax);
         return [.. Enumerable.Range(0, count).Select(i => ReadUInt32BigEndian(header.AsSpan(HeaderBytes + (4 * i))))];
     }

@@ -22,8 +22,9 @@ internal static class FontCoverage
         foreach (var rune in text.EnumerateRunes())
         {
             if (!IsLetter(rune) || IsCovered(rune.Value)) continue;
-            return FormattableString.Invariant($"No installed font has the letter U+{rune.Value:X4} of the text. ")
-                + $"The operator must install a font that has it, such as {GetPackage(rune)}, and restart Millrace.";
+            return FormattableString.Invariant($"No installed font has the letter {rune} (U+{rune.Value:X4}). ")
+                + "Remove the letter, or ask the operator to install a font for it and restart Millrace. "
+                + $"The package {GetPackage(rune)} has most such letters, but not all.";
         }
         return null;
     }

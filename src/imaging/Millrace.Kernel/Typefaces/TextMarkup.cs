@@ -20,7 +20,7 @@ internal static partial class TextMarkup
     public static string Prepare(string markup, bool wraps)
     {
         var text = CharacterReference().Replace(markup, match => Decode(match.Value));
-        if (Ascii.IsValid(text)) return markup;
+        if (Ascii.IsValid(text)) return text;
         if (Scripts.GetImpliedLanguage(text) is { } language)
             text = $"<span lang='{language}'>{EastAsianRun().Replace(text, EastAsianFont)}</span>";
         if (!wraps) return text;
@@ -30,14 +30,18 @@ internal static partial class TextMarkup
         return isMirrored ? ParagraphStart().Replace(text, AlignedParagraph) : text;
     }
 
-    // Other references to ASCII characters could become markup.
-    private static string Decode(string reference) =>
-        WebUtility.HtmlDecode(reference) is var text && (text == "\n" || !Ascii.IsValid(text)) ? text : reference;
+    // An ampersand that starts no known reference is text. Other references to ASCII characters could become markup.
+    private static string Decode(string reference)
+    {
+        var text = WebUtility.HtmlDecode(reference);
+        if (text == reference) return "&amp;" + reference[1..];
+        return text == "\n" || !Ascii.IsValid(text) ? text : reference;
+    }
 
     [GeneratedRegex("<[^>]*>")]
     private static partial Regex Tag();
 
-    [GeneratedRegex("&#x?[0-9a-fA-F]+;")]
+    [GeneratedRegex("&(?:#?[0-9a-zA-Z]+;)?")]
     private static partial Regex CharacterReference();
 
     [GeneratedRegex(@"(?:^|[\n\u2029])(?:<[^>]*>)*")]
