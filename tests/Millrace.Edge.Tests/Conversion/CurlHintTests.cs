@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Millrace.Imaging.Conversions;
 
 namespace Millrace.Edge.Tests.Conversion;
 
@@ -19,6 +20,22 @@ public sealed class CurlHintTests
 
         var problem = await response.ProblemAsync(415, "unsupported-format");
         Assert.Equal(isTold, problem.Detail().Contains("--data-binary", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(ConversionFailure.UnsupportedFormat, 415, "unsupported-format")]
+    [InlineData(ConversionFailure.WatermarkUnreadable, 422, "watermark-unreadable")]
+    public async Task Post_OfAnImageWithMissingContent_GetsNoFurtherAdvice(
+        ConversionFailure failure, int status, string code)
+    {
+        const string Reason = "A feature is missing. With on-damage=keep, the incomplete image is returned.";
+        await using var server = await EdgeServer.StartAsync(Converters.Failing(failure, Reason));
+        using var body = new StringContent("<svg xmlns='http://www.w3.org/2000/svg'/>");
+        body.Headers.ContentType = new MediaTypeHeaderValue("application/x-www-form-urlencoded");
+
+        var response = await server.ConvertAsync("", body);
+
+        Assert.Equal(Reason, (await response.ProblemAsync(status, code)).Detail());
     }
 
     [Fact]

@@ -10,6 +10,9 @@ namespace Millrace.Imaging.Conversions;
 public sealed record ConversionOutcome(
     ConvertedImage? Image, ConversionFailure? Failure, string Reason, ConversionTiming Timing)
 {
+    /// <summary>The end of the reason for an intact file of which visible content cannot be drawn.</summary>
+    public const string OmissionAdvice = "With on-damage=keep, the incomplete image is returned.";
+
     /// <summary>The time until a held image is accepted again, or null for any other outcome.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 

@@ -14,6 +14,6 @@ internal static class Omissions
     {
         if (reason is null) return false;
         if (transform.KeepsDamaged) return true;
-        throw new ImageDecodeException(failure, $"{reason} With on-damage=keep, the incomplete image is returned.");
+        throw new ImageDecodeException(failure, $"{reason} {ConversionOutcome.OmissionAdvice}");
     }
 }

@@ -7,6 +7,7 @@ using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Serving;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Edge.Http.Uploads;
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Conversion;
@@ -135,7 +136,8 @@ internal static class CurlHint
     public static Problem? Append(HttpRequest request, Problem? problem)
     {
         var isUnread = problem is { Kind: var kind }
-            && (kind == ProblemKinds.Damaged || kind == ProblemKinds.UnsupportedFormat);
+            && (kind == ProblemKinds.Damaged || kind == ProblemKinds.UnsupportedFormat)
+            && !problem.Detail.EndsWith(ConversionOutcome.OmissionAdvice, StringComparison.Ordinal);
         var isForm = request.ContentType?.StartsWith(Form, StringComparison.OrdinalIgnoreCase) == true;
         return isUnread && isForm ? problem! with { Detail = problem.Detail + Hint } : problem;
     }

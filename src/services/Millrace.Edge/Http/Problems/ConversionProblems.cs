@@ -1,3 +1,4 @@
+using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 
 namespace Millrace.Edge.Http.Problems;
@@ -18,8 +19,13 @@ internal static class ConversionProblems
         [ProblemKinds.Quarantined] = OtherFrame + " If that fails too, encode the video again.",
     };
 
-    public static Problem Create(ProblemKind kind, ImageHeader? source, string reason = "") =>
-        source?.Format.IsVideo() == true && VideoAdvice.TryGetValue(kind, out var advice)
-            ? new(kind, $"{reason} {advice}".Trim())
+    public static Problem Create(ProblemKind kind, ImageHeader? source, string reason = "")
+    {
+        if (source?.Format.IsVideo() == true && VideoAdvice.TryGetValue(kind, out var advice))
+            return new(kind, $"{reason} {advice}".Trim());
+        // The file is intact and its format is supported, so the general advice would mislead.
+        return reason.EndsWith(ConversionOutcome.OmissionAdvice, StringComparison.Ordinal)
+            ? new(kind, reason)
             : Problem.Create(kind, reason);
+    }
 }
