@@ -84,6 +84,19 @@ public sealed class TiffVariantTests(Kernels kernels)
     }
 
     [Theory]
+    [InlineData("-depth 8")]
+    [InlineData("-depth 16")]
+    [InlineData("-depth 32")]
+    [InlineData(Ellipse + "-depth 16")]
+    [InlineData(Gray + "-depth 16")]
+    public async Task UnsignedSamples_ThatImageMagickDeclaresAsSigned_GiveThePicture(string options)
+    {
+        var tiff = Write(options + " -define quantum:format=signed", "tiff");
+
+        await AssertPictureAsync(Read(Write(options, "tiff")), tiff);
+    }
+
+    [Theory]
     [InlineData(12, 2)]
     [InlineData(16, 1)]
     public async Task SignedSamples_ThatArePackedOrPremultiplied_AreNamed(int bits, int alphaKind)

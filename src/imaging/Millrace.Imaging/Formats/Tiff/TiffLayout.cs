@@ -20,8 +20,10 @@ public sealed record TiffLayout
     internal const int OldJpeg = 6;
     internal const int Jpeg = 7;
 
+    private const ushort FillOrderTag = 266;
     private const ushort XResolutionTag = 282;
     private const ushort YResolutionTag = 283;
+    private const ushort PageNumberTag = 297;
     private const ushort TileHeightTag = 323;
     private const ushort JpegOffsetTag = 513;
     private const ushort JpegLengthTag = 514;
@@ -63,8 +65,11 @@ public sealed record TiffLayout
 
     public bool IsFloat => SampleFormat == Float;
 
-    /// <summary>Whether the samples are signed integers. Other color spaces define their own signs.</summary>
-    public bool IsSigned => SampleFormat == Signed && HasPlainColors;
+    /// <summary>Whether the samples are signed integers.</summary>
+    public bool IsSigned => IsDeclaredSigned && !IsFromImageMagick;
+
+    /// <summary>Whether the tags declare signed samples. Other color spaces define their own signs.</summary>
+    internal bool IsDeclaredSigned => SampleFormat == Signed && HasPlainColors;
 
     /// <summary>The compression scheme (tag 259). Default: 1, uncompressed.</summary>
     public int Compression { get; private init; }
@@ -111,6 +116,10 @@ public sealed record TiffLayout
     internal (long Start, long Length)? JpegStream { get; private init; }
 
     private int SampleFormat { get; init; }
+
+    // ImageMagick declares samples as signed on request, but writes and reads them as unsigned. It does not name
+    // itself, but always writes two optional tags that programs for signed data do not.
+    private bool IsFromImageMagick { get; init; }
 
     /// <summary>Reads the first page. Returns null if the directories are damaged.</summary>
     public static TiffLayout? Read(ReadOnlySpan<byte> tiff) => ReadPages(tiff, first: 0, count: 1).FirstOrDefault();
@@ -159,6 +168,8 @@ public sealed record TiffLayout
             AlphaIndex = alpha >= 0 ? alpha : null,
             IsPremultiplied = alpha >= 0 && extra[alpha] == Premultiplied,
             SampleFormat = ReadFirst(reader, page, SampleFormatTag),
+            IsFromImageMagick = TiffEntry.Find(reader, page, FillOrderTag) is not null
+                && TiffEntry.Find(reader, page, PageNumberTag) is not null,
             Photometric = (TiffPhotometric?)TiffEntry.Find(reader, page, PhotometricTag)?.Read(reader),
             IsPlanar = samples > 1 && ReadFirst(reader, page, PlanesTag) == 2,
             IsSubsampled = !HasFullChroma(reader, page),

@@ -42,7 +42,7 @@ public static class TiffRelabeling
         var changed = tiff.ToArray();
         foreach (var page in pages)
         {
-            if (page.IsSigned) Set(changed, page, SampleFormatTag, Unsigned);
+            if (page.IsDeclaredSigned) Set(changed, page, SampleFormatTag, Unsigned);
             if (page.JpegStream is var (start, length)) DeclareJpeg(changed, page, start, length);
             else if (BecomesGray(page)) DeclareGray(changed, page);
             else if (BecomesRgb(page)) Set(changed, page, PhotometricTag, (int)TiffPhotometric.Rgb);
@@ -55,7 +55,7 @@ public static class TiffRelabeling
         page.BitsPerSample / GetDigitBits(page) * (page.IsPlanar ? 1L : page.Samples);
 
     private static bool IsChanged(TiffLayout page) =>
-        BecomesGray(page) || BecomesRgb(page) || page.IsSigned || page.JpegStream is not null;
+        BecomesGray(page) || BecomesRgb(page) || page.IsDeclaredSigned || page.JpegStream is not null;
 
     private static long RoundUp(long length, int tile) => tile > 0 ? (length + tile - 1) / tile * tile : length;
 
