@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json;
 using Millrace.Core.Jobs;
 using Millrace.Core.Poison;
 using Millrace.Core.Tickets;
@@ -28,6 +30,20 @@ public sealed class SubmitTests
         Assert.Equal("https://example.org/end", record.Webhook);
         Assert.Equal(TimeSpan.FromHours(2), record.ExpiresAt - record.AcceptedAt);
         Assert.Equal(FakeImages.Png(), server.Store.Bytes(record.Source.Key));
+    }
+
+    [Fact]
+    public async Task Job_WhoseSourceHasUncountedFrames_StatesNoNumber()
+    {
+        await using var server = await JobServer.StartAsync();
+        // An animated JPEG XL with an ICC profile.
+        byte[] header = [0xFF, 0x0A, 0x41, 0x04, 0x01, 0, 1, 0, 0];
+
+        var accepted = await server.SubmitAsync("?animation=first", FakeImages.Body(header));
+
+        var job = await server.Client.GetFromJsonAsync<JsonElement>(accepted.Headers.Location, Cancel);
+        Assert.Equal("image/jxl", job.GetProperty("source").GetProperty("type").GetString());
+        Assert.False(job.GetProperty("source").TryGetProperty("frames", out _));
     }
 
     [Theory]

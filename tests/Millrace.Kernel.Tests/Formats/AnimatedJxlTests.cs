@@ -122,6 +122,22 @@ public sealed class AnimatedJxlTests(Kernels kernels)
         Assert.Equal(1, (await kernels.ConvertAsync(jxl, "animation=first&format=webp")).Frames);
     }
 
+    [Fact]
+    public async Task Info_OfFramesThatTheProbeCannotCount_HasTheirNumber()
+    {
+        using var gif = new MagickImageCollection(
+            Colors.Select(color => Raster.Paint(600, 300, (_, _) => color).ToMagick()));
+        foreach (var frame in gif) frame.AnimationDelay = 10;
+        string[] reordering = ["-d", "1", "--group_order=1", "a.gif", "a.jxl"];
+        byte[][] files =
+        [
+            Encoders.Jxl(CreatePng(255, TestIccProfiles.P3NamedSrgb())),
+            Cjxl.Run(gif.ToByteArray(MagickFormat.Gif), "a.gif", "a.jxl", reordering),
+        ];
+        foreach (var jxl in files)
+            Assert.Equal(3, (await kernels.DescribeAsync(jxl, new(InfoParts.Pages, 0, 0, 0))).Pages);
+    }
+
     private static byte[] CreatePng(byte alpha, byte[]? profile = null) => PngFile.Animated(
         [.. Colors.Select(color => Raster.Paint(41, 23, (_, _) => color with { Alpha = alpha }))], profile: profile);
 }

@@ -38,6 +38,10 @@ public sealed record ImageHeader(
     /// </summary>
     public bool IsOpaque { get; init; }
 
+    /// <summary>Whether the image is an animation whose frames only a decoder can count.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasUncountedFrames { get; init; }
+
     /// <summary>Whether <c>ContentHeuristics.Complete</c> has found an opaque photograph.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPhotograph { get; init; }

@@ -18,7 +18,7 @@ public sealed record ImageMetadata
     /// <summary>The height of the selected page, or null if the header probe's value applies.</summary>
     public int? Height { get; init; }
 
-    /// <summary>The number of pages of a PDF.</summary>
+    /// <summary>The number of pages of a PDF, or of frames that the probe could not count.</summary>
     public int? Pages { get; init; }
 
     /// <summary>The clockwise rotation of a PDF page in degrees, which the width and height already reflect.</summary>

@@ -50,8 +50,7 @@ internal sealed class Converter
         try
         {
             if (request.Transform.Format == ImageFormat.Svg) return SvgRequests.Sanitize(request, header, _limits);
-            if (header.Format == ImageFormat.Jxl)
-                JxlDecoder.CheckCountable(request.Source.Span, request.Workload.GetMaxDecodedFrames(header.Format));
+            JxlDecoder.CheckCountable(header, request.Workload.GetMaxDecodedFrames(header.Format));
             var lacksArtwork = request.Operation == KernelOperation.Convert && Omissions.Accept(
                 IllustratorCheck.FindOmission(request.Source.Span, header.Format), request.Transform);
             var lacksLetters = Fonts.LacksLetters(request.Transform);

@@ -40,6 +40,7 @@ internal static class ImageInspector
         var found = header.Format.IsVector()
             ? InspectVector(bytes, header, request)
             : InspectRaster(file, request);
+        if (header.HasUncountedFrames) found = found with { Pages = JxlDecoder.CountFrames(bytes) };
         if (request.Parts.HasFlag(InfoParts.Faces))
             found = found with { Faces = FaceSearch.FindAll(new() { Page = request.Page }, header, decode) };
         return ConversionOutcome.From(ConvertedImage.FromMetadata(found, header), default);

@@ -45,11 +45,29 @@ internal sealed unsafe class JxlDecoder(FrameRange frames) : IDisposable
         }
     }
 
+    /// <summary>Counts the frames that a viewer shows, without decoding their pixels.</summary>
+    public static int CountFrames(byte[] bytes)
+    {
+        fixed (byte* start = bytes)
+        {
+            using var counter = new JxlDecoder(default);
+            _ = JxlDecoderSubscribeEvents(counter._decoder, FrameHeader);
+            _ = JxlDecoderSetInput(counter._decoder, start, (nuint)bytes.Length);
+            for (var count = 0; count < ImageHeader.FramesCap; count++)
+            {
+                var status = JxlDecoderProcessInput(counter._decoder);
+                if (status == Success) return count;
+                if (status != FrameHeader) throw ImageDecodeException.Damaged("JPEG XL");
+            }
+            return ImageHeader.FramesCap;
+        }
+    }
+
     /// <summary>Rejects the later frames of an animation to which the limits could not be applied.</summary>
     /// <param name="framesUsed">The maximum number of frames that a request decodes.</param>
-    public static void CheckCountable(ReadOnlySpan<byte> bytes, int framesUsed)
+    public static void CheckCountable(ImageHeader header, int framesUsed)
     {
-        if (framesUsed == 1 || JxlFrames.Count(bytes) is not null) return;
+        if (framesUsed == 1 || !header.HasUncountedFrames) return;
         throw ImageDecodeException.Unsupported(
             "A JPEG XL animation with an ICC profile, a preview or reordered groups is not supported. Request only its "
             + "first frame.");

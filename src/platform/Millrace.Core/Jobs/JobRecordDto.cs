@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Millrace.Core.Objects;
 using Millrace.Imaging.Formats;
 using Millrace.Primitives;
@@ -124,6 +125,9 @@ internal sealed class JobSourceDto
 
     public int Frames { get; set; } = 1;
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasUncountedFrames { get; set; }
+
     public bool Progressive { get; set; }
 
     public int Scans { get; set; } = 1;
@@ -137,6 +141,7 @@ internal sealed class JobSourceDto
         Width = source.Header.Width,
         Height = source.Header.Height,
         Frames = source.Header.Frames,
+        HasUncountedFrames = source.Header.HasUncountedFrames,
         Progressive = source.Header.Progressive,
         Scans = source.Header.Scans,
     };
@@ -146,8 +151,8 @@ internal sealed class JobSourceDto
         if (!ObjectKey.TryParse(Key, out var key) || !Sha256Text.IsValid(Sha256)) return null;
         if (ImageFormats.ParseSource(Format) is not { } format) return null;
         var sizes = Math.Min(Math.Min(Width, Height), Math.Min(Frames, Scans));
-        return Bytes < 0 || sizes < 1
-            ? null
-            : new JobSource(key, Sha256!, Bytes, new(format, Width, Height, Frames, Progressive, Scans));
+        if (Bytes < 0 || sizes < 1) return null;
+        var header = new ImageHeader(format, Width, Height, Frames, Progressive, Scans);
+        return new(key, Sha256!, Bytes, header with { HasUncountedFrames = HasUncountedFrames });
     }
 }

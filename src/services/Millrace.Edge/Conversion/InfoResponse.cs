@@ -33,6 +33,7 @@ internal static class InfoResponse
         var metadata = ImageMetadata.Read(found.Bytes.Span)
             ?? throw new InvalidDataException("The kernel did not return valid image metadata.");
         sourceBytes = metadata.Video?.FileBytes ?? sourceBytes;
+        if (header.HasUncountedFrames && metadata.Pages is { } frames) header = header with { Frames = frames };
         if (info.Report is { } report) return report.Write(header, sourceBytes);
         return InfoSerializer.Write(info.Parts, header, sourceBytes, metadata, hashes, includeLocation);
     }

@@ -47,7 +47,7 @@ internal static class JobResponse
             Bytes = record.Source.Bytes,
             Width = header.Width,
             Height = header.Height,
-            Frames = header.Frames,
+            Frames = header.HasUncountedFrames ? null : header.Frames,
             Sha256 = record.Source.ContentHash,
         };
         return new(

@@ -1,7 +1,7 @@
 namespace Millrace.Imaging.Formats.Jxl;
 
 /// <summary>Counts the frames of a JPEG XL image, which no header states, by skipping from one to the next.</summary>
-public static class JxlFrames
+internal static class JxlFrames
 {
     // Limits the work, because each layer has fields for each extra channel.
     private const int LayerChannelsCap = 4 * ImageHeader.FramesCap;

@@ -8,7 +8,7 @@ internal static class JxlHeader
     private const int BoxesCap = 2 * ImageHeader.FramesCap;
     private const int PartIndexBytes = 4;
 
-    // An animation whose frames cannot be counted has at least this many. Kernels decode only its first frame.
+    // This number makes an image with uncounted frames an animation. Kernels decode only its first frame.
     private const int UncountedFrames = 2;
 
     /// <summary>Returns whether the data starts with the codestream signature or the container signature.</summary>
@@ -19,9 +19,10 @@ internal static class JxlHeader
     {
         var bits = new JxlBitReader(FindCodestream(bytes));
         var (width, height) = JxlImageFields.ReadSize(ref bits);
-        return bits.IsPastEnd
-            ? ProbeError.Truncated(ImageFormat.Jxl)
-            : ImageHeader.Create(ImageFormat.Jxl, width, height, JxlFrames.Count(bytes) ?? UncountedFrames);
+        if (bits.IsPastEnd) return ProbeError.Truncated(ImageFormat.Jxl);
+        var frames = JxlFrames.Count(bytes);
+        var header = ImageHeader.Create(ImageFormat.Jxl, width, height, frames ?? UncountedFrames);
+        return header.IsSuccess ? header.Value with { HasUncountedFrames = frames is null } : header;
     }
 
     /// <summary>Reads the fields that describe all frames.</summary>
