@@ -67,6 +67,26 @@ public sealed class IncompleteHeifTests(Kernels kernels, VideoKernels withFFmpeg
         await AssertAgreementAsync(avif, file => kernels.TryAsync(file, "width=40&format=jpeg"));
     }
 
+    // dav1d alone would accept an undefined level, and padding bits that are not zero.
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --tilecolslog2 1 --tilerowslog2 1")]
+    public async Task Avif_WithFlippedBitInItsHeaders_HasOneVerdict(string tiles)
+    {
+        var avif = Encoders.Avif([Photo.Crop(0, 0, 128, 128)], "--min 15 --max 20 -y 420" + tiles);
+        var start = avif.AsSpan().IndexOf("mdat"u8) + 4;
+        for (var bit = 0; bit < 8 * 30; bit++)
+        {
+            var damaged = avif.ToArray();
+            damaged[start + (bit / 8)] ^= (byte)(1 << (bit % 8));
+
+            var expected = Verdicts.Describe(await kernels.TryAsync(damaged, "width=40&format=png"));
+
+            var found = Verdicts.Describe(await kernels.TryAsync(damaged, "width=40&format=jpeg"));
+            Assert.Equal((bit, expected), (bit, found));
+        }
+    }
+
     [Fact]
     public async Task AnimatedAvif_WithFlippedBit_IsDamaged()
     {

@@ -56,7 +56,7 @@ public static class WarningCodes
         (ImageWarnings.PdfFont, "pdf-font",
             "Characters are missing or wrong, because their font is neither embedded nor installed. Embed the font."),
         (ImageWarnings.AvifAnimation, "avif-animation",
-            "Only the first frame was converted, because the animation is rotated or cropped, or dav1d is missing."),
+            "Only the first frame was converted, because the animation is rotated or cropped, or libaom is missing."),
         (ImageWarnings.FaceModel, "face-model",
             "A smart crop was used, because this build of Millrace cannot detect faces. Install a release package."),
         (ImageWarnings.Hdr, "hdr",

@@ -31,7 +31,7 @@ public sealed record OptionalCodec(string Name, string Library, ImageFormat Form
     public static OptionalCodec FastAvifInput { get; } =
         new("Fast AVIF input", "libdav1d", ImageFormat.Avif, false) { IsAccelerator = true, OldestVersion = "1.4" };
 
-    /// <summary>Also decodes AVIF if <see cref="FastAvifInput"/> is missing.</summary>
+    /// <summary>Also decodes AVIF. <see cref="FastAvifInput"/> is used only together with it.</summary>
     public static OptionalCodec FastAvifOutput { get; } =
         new("Fast AVIF output", "libaom", ImageFormat.Avif, true) { IsAccelerator = true };
 

@@ -15,8 +15,8 @@ internal static class AnimatedAvif
         if (!Av1Decoder.IsAvailable)
         {
             throw ImageDecodeException.Unsupported(
-                "Animated AVIF needs libaom, or dav1d 1.4 or later, which the operator must install. Without them, "
-                + "request only the first frame.");
+                "Animated AVIF needs libaom, which the operator must install. Without it, request only the first "
+                + "frame.");
         }
         var (color, alpha) = (AvifTrack.Read(bytes, false, frames.End)!, AvifTrack.Read(bytes, true, frames.End));
         var (declared, isPremultiplied) = (HeaderProbe.ReadAvifCodePoints(bytes), HeifItems.IsPremultiplied(bytes));

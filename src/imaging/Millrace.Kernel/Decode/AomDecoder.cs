@@ -36,6 +36,24 @@ internal static unsafe partial class AomDecoder
         }
     }
 
+    /// <summary>Returns whether the headers of a first frame are valid. Decodes only a few blocks of pixels.</summary>
+    public static bool AcceptsHeaders(ReadOnlySpan<byte> frame, long pixelsMax)
+    {
+        var context = stackalloc long[ContextWords];
+        if (!Initialize(context)) return false;
+        try
+        {
+            if (DecodeFrame(context, Av1Units.CutAfterHeaders(frame), pixelsMax) is not null) return true;
+            var detail = Marshal.PtrToStringUTF8(aom_codec_error_detail(context)) ?? "";
+            return detail.StartsWith("Failed to decode tile data", StringComparison.Ordinal)
+                || detail.StartsWith("Truncated packet or corrupt tile", StringComparison.Ordinal);
+        }
+        finally
+        {
+            _ = aom_codec_destroy(context);
+        }
+    }
+
     private static bool Initialize(long* context)
     {
         var settings = new Settings(Threads: 1, Width: 0, Height: 0, AllowsEightBits: 1);
@@ -79,6 +97,9 @@ internal static unsafe partial class AomDecoder
 
     [LibraryImport(Library)]
     private static partial Picture* aom_codec_get_frame(long* context, ref nint iterator);
+
+    [LibraryImport(Library)]
+    private static partial nint aom_codec_error_detail(long* context);
 
     [LibraryImport(Library)]
     private static partial int aom_codec_destroy(long* context);

@@ -18,7 +18,7 @@ internal readonly record struct Av1SequenceHeader(bool IsGray, int? Matrix, bool
         {
             var flags = bits.ReadBits(8);
             if ((flags & 4) != 0) bits.Skip(8);
-            var size = (flags & 2) != 0 ? ReadSize(ref bits) : SearchBytes;
+            var size = (flags & 2) != 0 ? (int)Math.Min(Av1Units.ReadSize(ref bits), SearchBytes) : SearchBytes;
             if (flags >> 3 == SequenceHeader)
                 return ReadBody(ref bits) is { } read && read.RangeAt / 8 < data.Length ? read : null;
             bits.Skip(8 * size);
@@ -54,18 +54,6 @@ internal readonly record struct Av1SequenceHeader(bool IsGray, int? Matrix, bool
     // The identity matrix (0) would change the layout of the header, and 2 means unspecified.
     private bool NeedsMatrix(CodePoints color) =>
         Matrix is not null && Matrix != color.Matrix && color.Matrix is not (0 or 2);
-
-    private static int ReadSize(ref BitReader bits)
-    {
-        var (size, more) = (0L, true);
-        for (var shift = 0; more && shift < 56; shift += 7)
-        {
-            more = bits.ReadFlag();
-            size |= bits.ReadBits(7) << shift;
-        }
-
-        return (int)Math.Min(size, SearchBytes);
-    }
 
     private static Av1SequenceHeader? ReadBody(ref BitReader bits)
     {
