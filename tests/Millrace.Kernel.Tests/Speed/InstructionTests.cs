@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using ImageMagick;
 using Millrace.Engines;
@@ -24,10 +25,14 @@ public sealed partial class InstructionTests(Kernels kernels)
     private const int Once = 1;
     private const int More = 2;
 
-    // Without dav1d, both routes decode AVIF with libaom, so the fast path saves only the conversion to RGB.
+    private const double Dav1dRatioMax = 0.5;
+
+    // libvips decodes AVIF with libaom too, so this route saves only the conversion to RGB.
     private const double LibaomRatioMax = 0.85;
 
     private static readonly TimeSpan ValgrindTimeout = TimeSpan.FromMinutes(5);
+
+    private delegate nint GetText();
 
     [Theory]
     [InlineData("p10-wine.jpg", "width=300", 35.7)]
@@ -53,7 +58,6 @@ public sealed partial class InstructionTests(Kernels kernels)
     // libvips pipeline.
     [Theory]
     [Trait("Length", "long")]
-    [InlineData("avif", "width=150&format=jpeg", 0.5)]
     [InlineData("heic", "width=150&format=jpeg", 0.8)]
     [InlineData("jpeg", "width=300&format=avif", 0.9)]
     [InlineData("webp", "width=300", 0.6)]
@@ -61,7 +65,24 @@ public sealed partial class InstructionTests(Kernels kernels)
     [InlineData("transparent", "width=150&format=webp", 0.85)]
     [InlineData("transparent", "width=300&format=png", 0.8)]
     [InlineData("animated", "width=150&format=webp", 0.95)]
-    public async Task Source_ExecutesFewerInstructionsThanLibvips(string kind, string transform, double ratioMax)
+    public async Task Source_ExecutesFewerInstructionsThanLibvips(string kind, string transform, double ratioMax) =>
+        Assert.InRange(await CompareAsync(kind, transform), 0.01, ratioMax);
+
+    // The system selects the bound, so a kernel that fails to use an installed dav1d exceeds it.
+    [Fact]
+    [Trait("Length", "long")]
+    public async Task Avif_ExecutesFewerInstructionsThanLibvips() => Assert.InRange(
+        await CompareAsync("avif", "width=150&format=jpeg"), 0.01, HasStrictDav1d() ? Dav1dRatioMax : LibaomRatioMax);
+
+    private static bool HasStrictDav1d()
+    {
+        if (!NativeLibrary.TryLoad("libdav1d.so.7", out var library)) return false;
+        var function = NativeLibrary.GetExport(library, "dav1d_version");
+        var getVersion = Marshal.GetDelegateForFunctionPointer<GetText>(function);
+        return Version.Parse(Marshal.PtrToStringUTF8(getVersion())!.Split('-')[0]) >= new Version(1, 4);
+    }
+
+    private async Task<double> CompareAsync(string kind, string transform)
     {
         var directory = Directory.CreateTempSubdirectory("millrace-instructions-");
         try
@@ -69,10 +90,7 @@ public sealed partial class InstructionTests(Kernels kernels)
             var path = Path.Combine(directory.FullName, "source." + kind);
             await File.WriteAllBytesAsync(path, await CreateSourceAsync(kind), TestContext.Current.CancellationToken);
 
-            var ratio = await MeasureAsync(path, transform) / await MeasureAsync(path, transform + ThroughLibvips);
-
-            var usesLibaom = kind == "avif" && !kernels.Build.Contains("libdav1d", StringComparison.Ordinal);
-            Assert.InRange(ratio, 0.01, usesLibaom ? LibaomRatioMax : ratioMax);
+            return await MeasureAsync(path, transform) / await MeasureAsync(path, transform + ThroughLibvips);
         }
         finally
         {
