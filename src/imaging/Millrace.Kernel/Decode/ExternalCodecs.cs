@@ -98,6 +98,7 @@ internal static class ExternalCodecs
         var frames = pages is var (first, count)
             ? new FrameRange(first, count, IsStacked: true)
             : new FrameRange(0, Math.Min(header.Frames, framesUsed), IsStacked: false);
+        if (header.Format == ImageFormat.Webp && !keepsDamaged) ZeroedWebp.Verify(bytes, header, frames.End);
         if (IsReadByLibvips(bytes, header.Format, frames)) return new(bytes, header);
         try
         {

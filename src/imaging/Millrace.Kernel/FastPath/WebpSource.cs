@@ -36,7 +36,9 @@ internal sealed unsafe class WebpSource(LossyWebp webp, ImageHeader header) : IP
 
     /// <param name="header">The header, with its <see cref="ImageHeader.Shape"/>.</param>
     public static WebpSource? Open(byte[] bytes, ImageHeader header) =>
-        LossyWebp.Read(bytes) is { } webp && webp.HasFrameOf(header) ? new(webp, header) : null;
+        LossyWebp.Read(bytes) is { } webp && webp.HasFrameOf(header) && !ZeroedWebp.IsSuspect(webp.Frame)
+            ? new(webp, header)
+            : null;
 
     public CopyrightNotices ReadNotices() => CopyrightNotices.Read(webp.Exif.Span, webp.Xmp.Span, []);
 
