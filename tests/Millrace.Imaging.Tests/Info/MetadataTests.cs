@@ -80,6 +80,32 @@ public sealed class MetadataTests
     [InlineData("<a>")]
     public void Xmp_WhenInvalid_IsEmpty(string xml) => Assert.Empty(XmpFields.Read(Encoding.UTF8.GetBytes(xml)));
 
+    [Theory]
+    [InlineData("A &amp; B &#x263A;", "A & B ☺")]
+    [InlineData("<![CDATA[<b>&amp;]]> > c", "<b>&amp; > c")]
+    [InlineData("a<!-- <aux:X y='1'> -->b<?c <d ?>e", "abe")]
+    [InlineData("Köln\r\nSüd", "Köln\nSüd")]
+    public void Xmp_DecodesTextInEveryEncoding(string xml, string expected)
+    {
+        var packet = "<?xpacket begin='\uFEFF'?>" + Xmp.Replace("Sea", xml, StringComparison.Ordinal);
+        foreach (var encoding in (Encoding[])[Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode])
+        {
+            var found = XmpFields.Read([.. encoding.GetPreamble(), .. encoding.GetBytes(packet)]);
+
+            Assert.Equal(expected, ((Dictionary<string, object>)found["dc"])["title"]);
+        }
+    }
+
+    [Theory]
+    [InlineData("</aux:City>", "</aux:Town>")]
+    [InlineData("</rdf:RDF></x:xmpmeta>", "")]
+    [InlineData("aux:Lens=", "other:Lens=")]
+    [InlineData("aux:Lens=", "dc:format=")]
+    [InlineData("Kiel", "&#1;")]
+    [InlineData("Kiel", "<![CDATA[")]
+    public void Xmp_WithAFault_IsEmpty(string part, string fault) =>
+        Assert.Empty(XmpFields.Read(Encoding.UTF8.GetBytes(Xmp.Replace(part, fault, StringComparison.Ordinal))));
+
     [Fact]
     public void Xmp_WhenDeeplyNested_IsEmptyWithoutStackOverflow()
     {
