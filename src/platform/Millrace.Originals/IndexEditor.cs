@@ -10,6 +10,7 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
     private long _bytes = draft.Basis.Bytes;
     private long _peak = draft.Basis.Bytes;
     private long _count = draft.Basis.Count;
+    private long _transferred;
     private bool _isCleared;
     private TrashEditor? _trash;
 
@@ -22,6 +23,9 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
 
     /// <summary>The history that <see cref="BuildAsync"/> has named, or null if it is unchanged.</summary>
     public StoredBytesDay[]? NewHistory { get; private set; }
+
+    /// <summary>The history of a store that this one replaces, or null.</summary>
+    public StoredBytes? Predecessor { get; set; }
 
     /// <summary>Returns the result that a change would have.</summary>
     public async Task<WriteResult> EvaluateAsync(OriginalChange change, CancellationToken cancellationToken)
@@ -56,7 +60,8 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         await SetAsync(change.Path, current, added, cancellationToken);
         _peak = Math.Max(_peak, _bytes);
         await UpdateTrashAsync(change, current, cancellationToken);
-        Acknowledge(change.Id, change.Original?.ModifiedAt);
+        if (change.Conditions.IsTransferred) _transferred += current!.Bytes;
+        Acknowledge(change.Id, change.UploadedAt);
         return result with { After = added };
     }
 
@@ -108,6 +113,9 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         var excess = editor is null ? 0 : (await MeasureAsync(_bytes, editor.Bytes, cancellationToken)).ExcessBytes;
         var (today, history) = await BuildHistoryAsync(excess, cancellationToken);
 
+        // Billing adds up the stores' peaks, and the other store has these bytes now.
+        today = today with { Peak = Math.Max(today.Closing, today.Peak - _transferred) };
+
         // A commit without the trash's name makes every reader search for the trash.
         var needsName = basis.Trash is null;
         var trash = editor is not null && (editor.HasChanges || needsName) ? editor.Build() : null;
@@ -123,10 +131,16 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
         var basis = draft.Basis;
         var write = new StoredBytesDay(DateOnly.FromDateTime(draft.Now.UtcDateTime), _peak, _bytes)
             .WithTrash(Math.Max(basis.StoredBytes, _bytes + excess), excess);
-        if (basis.Number == 0) return (write, null);
-        if (StoredBytesHistory.Continues(basis.Today, write))
-            return (StoredBytesHistory.Merge(basis.Today, write), basis.History);
-        var days = StoredBytesHistory.Append(await log.ReadDaysAsync(draft.Tenant, basis, cancellationToken), write);
+        if (Predecessor is null)
+        {
+            if (basis.Number == 0) return (write, null);
+            if (StoredBytesHistory.Continues(basis.Today, write))
+                return (StoredBytesHistory.Merge(basis.Today, write), basis.History);
+        }
+        var days = basis.Number == 0
+            ? [write]
+            : StoredBytesHistory.Append(await log.ReadDaysAsync(draft.Tenant, basis, cancellationToken), write);
+        if (Predecessor is not null) days = StoredBytesHistory.Prepend(Predecessor, days);
         if (basis.History is not null) draft.Discard(OriginalKeys.Node(draft.Tenant, basis.History));
         NewHistory = [.. days[..^1].TakeLast(StoredBytes.DaysMax - 1)];
         return (days[^1], draft.CreateName());
@@ -188,6 +202,9 @@ internal sealed class IndexEditor(CommitDraft draft, CommitLog log, IndexTree tr
 internal sealed record OriginalChange(
     Guid Id, string Path, StoredOriginal? Original, WriteConditions Conditions, StoredOriginal? MovedFrom = null)
 {
+    /// <summary>The time at which the upload began, or null for a deletion.</summary>
+    public DateTimeOffset? UploadedAt { get; init; }
+
     public bool IsRestore => Original?.RestoredFrom is not null;
 
     /// <summary>Returns whether the change moves the original at its path to a trash with the given period.</summary>

@@ -254,8 +254,9 @@ public sealed class OriginalLibrary
 
     private OriginalChange CreateChange(OriginalUpload upload, WriteConditions conditions)
     {
-        var original = upload.ToOriginal(Guid.CreateVersion7(_time.GetUtcNow()), _time.GetUtcNow());
-        return new(original.Version, upload.Path, original, conditions, upload.MovedFrom);
+        var now = _time.GetUtcNow();
+        var original = upload.ToOriginal(Guid.CreateVersion7(now), now);
+        return new(original.Version, upload.Path, original, conditions, upload.MovedFrom) { UploadedAt = now };
     }
 
     // Keeping the version keeps its cached results. A damaged file is replaced, because that is how it is repaired.

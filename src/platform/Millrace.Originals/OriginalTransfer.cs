@@ -63,6 +63,20 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
         await target.Trash.ImportPeakAsync(tenant, peak, cancellationToken);
     }
 
+    /// <summary>
+    /// Copies the daily peaks of a source that billing no longer reads. Call this after
+    /// <see cref="PrepareTrashAsync"/>, and before the files move.
+    /// </summary>
+    public async Task CopyPeaksAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var history = await new StoredBytesReader(source.Store).ReadAsync(tenant, cancellationToken);
+        await target.Trash.EditAsync(tenant, (editor, _, _) =>
+        {
+            editor.Predecessor = history;
+            return Task.FromResult(1);
+        });
+    }
+
     /// <summary>Moves one original, without searching the target's whole trash for an earlier copy.</summary>
     internal async Task<string?> MoveUnlessRecordedAsync(
         string tenant, StoredOriginal original, CancellationToken cancellationToken)
@@ -73,8 +87,8 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
             cancellationToken);
         return reason is not null && await IsInSourceAsync(tenant, original, cancellationToken) ? reason : null;
 
-        Task DeleteAsync() =>
-            source.DeleteAsync(tenant, original.Path, new() { IfMatch = [original.ETag] }, cancellationToken);
+        Task DeleteAsync() => source.DeleteAsync(
+            tenant, original.Path, new() { IfMatch = [original.ETag], IsTransferred = true }, cancellationToken);
     }
 
     private async Task<bool> IsInSourceAsync(
@@ -99,7 +113,7 @@ public sealed class OriginalTransfer(OriginalLibrary source, OriginalLibrary tar
     private async Task<StoredOriginal?> CopyAsync(
         string tenant, StoredOriginal original, byte[] content, CancellationToken cancellationToken)
     {
-        var upload = OriginalUpload.From(original, original.Path, content);
+        var upload = OriginalUpload.From(original, original.Path, content) with { ModifiedAt = original.ModifiedAt };
         var ifAbsent = new WriteConditions
         {
             IfNoneMatch = [WriteConditions.Any],

@@ -14,6 +14,14 @@ internal static class StoredBytesHistory
         new StoredBytesDay(last.Day, Math.Max(last.Peak, write.Peak), write.Closing)
             .WithTrash(Math.Max(last.StoredPeak, write.StoredPeak), write.ClosingExcess);
 
+    /// <summary>Adds the time before a store's first day from the store that it replaces. This is idempotent.</summary>
+    public static StoredBytesDay[] Prepend(StoredBytes earlier, StoredBytesDay[] days)
+    {
+        var peak = Math.Max(days[0].StoredPeak, earlier.GetPeak(days[0].Day));
+        var first = days[0].WithTrash(peak, days[0].ClosingExcess);
+        return [.. earlier.Days.Where(each => each.Day < first.Day), first, .. days[1..]];
+    }
+
     /// <summary>Adds a write. The days of a clock that was briefly ahead become part of the write's day.</summary>
     /// <param name="days">At least one day, in ascending order.</param>
     public static StoredBytesDay[] Append(StoredBytesDay[] days, StoredBytesDay write)

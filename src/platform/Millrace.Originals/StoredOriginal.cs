@@ -90,6 +90,9 @@ public sealed record OriginalUpload(
     /// <summary>An original that is deleted in the same commit. The write fails if it has changed.</summary>
     public StoredOriginal? MovedFrom { get; init; }
 
+    /// <summary>The time that a file from another store keeps, or null for the time of the upload.</summary>
+    internal DateTimeOffset? ModifiedAt { get; init; }
+
     /// <summary>Describes the upload of a stored original's content.</summary>
     public static OriginalUpload From(StoredOriginal original, string path, ReadOnlyMemory<byte> content) =>
         new(path, content, original.Format, original.ContentType, original.Width, original.Height)
@@ -100,6 +103,6 @@ public sealed record OriginalUpload(
 
     internal StoredOriginal ToOriginal(Guid version, DateTimeOffset now) => new StoredOriginal(
         Path, version, Content.Length, Convert.ToHexStringLower(Hash ?? SHA256.HashData(Content.Span)), Format,
-        ContentType, Width, Height, DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()))
+        ContentType, Width, Height, ModifiedAt ?? DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds()))
     { Request = Request, RequestSource = MoveSource, RestoredFrom = RestoredFrom }.WithFocalPoint(FocalPoint);
 }

@@ -75,16 +75,9 @@ public sealed class TenantOriginals
             var isMoved = await previous.TryMoveAsync(_tenant, old);
             var current = await _current.FindAsync(_tenant, path, none);
             if (!isMoved && current is null) return new(previous.Library, conditions);
-
-            // The copy has a later modification time than the one that the client knows.
-            if (conditions.IsUnchanged(old) && current?.Sha256 == old.Sha256)
-                conditions = conditions with { IfUnmodifiedSince = Later(conditions.IfUnmodifiedSince, current) };
         }
         var unmoved = await previous.Library.ListAsync(_tenant, new("", null, 0), none);
         return new(_current, conditions with { StoredBytesMax = conditions.StoredBytesMax - unmoved.StoredBytes });
-
-        static DateTimeOffset? Later(DateTimeOffset? known, StoredOriginal copy) =>
-            known < copy.ModifiedAt ? copy.ModifiedAt : known;
     }
 
     /// <summary>Deletes an original, and an older one at the same path that would otherwise take its place.</summary>

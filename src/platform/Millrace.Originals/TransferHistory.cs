@@ -10,7 +10,7 @@ namespace Millrace.Originals;
 /// </summary>
 internal sealed class TransferHistory(OriginalLibrary target)
 {
-    private readonly ConcurrentDictionary<string, Lazy<Task<ILookup<string, StoredOriginal>>>> _trashes = [];
+    private readonly ConcurrentDictionary<string, Lazy<Task<ILookup<string, TrashedOriginal>>>> _trashes = [];
 
     public Task RecordAsync(string tenant, StoredOriginal original, CancellationToken cancellationToken) =>
         target.Store.PutAsync(
@@ -21,19 +21,19 @@ internal sealed class TransferHistory(OriginalLibrary target)
         await target.Store.HeadAsync(OriginalKeys.Transfer(tenant, original.Version), cancellationToken) is not null;
 
     /// <summary>
-    /// Returns whether the target's trash has a later copy of an original. Stores that were filled by release 0.6 or
+    /// Returns whether the target's trash has a copy of an original. Stores that were filled by release 0.6 or
     /// earlier have no other record of a transfer.
     /// </summary>
     public async Task<bool> HasTrashedCopyAsync(
         string tenant, StoredOriginal original, CancellationToken cancellationToken)
     {
         var trash = await _trashes.GetOrAdd(tenant, _ => new(() => ReadTrashAsync(tenant, cancellationToken))).Value;
-        return trash[original.Path]
-            .Any(copy => copy.Sha256 == original.Sha256 && copy.ModifiedAt > original.ModifiedAt);
+        return trash[original.Path].Any(copy => copy.Original.Sha256 == original.Sha256
+            && copy.Original.ModifiedAt >= original.ModifiedAt && copy.DeletedAt > original.ModifiedAt);
     }
 
-    private async Task<ILookup<string, StoredOriginal>> ReadTrashAsync(
+    private async Task<ILookup<string, TrashedOriginal>> ReadTrashAsync(
         string tenant, CancellationToken cancellationToken) =>
-        await target.Trash.ListAllAsync(tenant, cancellationToken).Select(entry => entry.Original)
-            .ToLookupAsync(copy => copy.Path, StringComparer.Ordinal, cancellationToken);
+        await target.Trash.ListAllAsync(tenant, cancellationToken)
+            .ToLookupAsync(entry => entry.Original.Path, StringComparer.Ordinal, cancellationToken);
 }

@@ -49,6 +49,9 @@ public sealed record WriteConditions
     /// </summary>
     internal Func<CancellationToken, Task<bool>>? IsInSource { get; init; }
 
+    /// <summary>Whether a deletion removes a file that has been copied to another store.</summary>
+    internal bool IsTransferred { get; init; }
+
     /// <summary>Evaluates <see cref="IfMatch"/> or, if there is none, <see cref="IfUnmodifiedSince"/>.</summary>
     public bool IsUnchanged(StoredOriginal? current) => IfMatch is not null
         ? Matches(IfMatch, current)

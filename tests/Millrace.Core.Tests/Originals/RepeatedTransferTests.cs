@@ -45,6 +45,22 @@ public sealed class RepeatedTransferTests
     }
 
     [Fact]
+    public async Task Transfer_WhoseRecordWasNotStored_DoesNotReviveTheDeletedCopy()
+    {
+        await PutAsync(_source.Open(), "a", "old");
+        var backup = Copy(_source);
+        _target.Time.Advance(TimeSpan.FromHours(1));
+        await TransferAsync(_source);
+        await _target.TrashAsync("a");
+        var record = _target.Store.Keys.Single(key => key.Contains("/transfers/", StringComparison.Ordinal));
+        await _target.Store.DeleteAsync(ObjectKey.Parse(record), Cancel);
+
+        await TransferAsync(backup);
+
+        Assert.Null(await ReadAsync(_target.Open(), "a"));
+    }
+
+    [Fact]
     public async Task Transfer_OfAFileThatWasDeletedAndUploadedAgain_CopiesBoth()
     {
         await PutAsync(_source.Open(), "a", "same");

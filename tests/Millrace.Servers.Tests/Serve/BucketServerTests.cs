@@ -53,6 +53,20 @@ public sealed partial class BucketServerTests(BucketServerTests.Bucket bucket)
         Assert.Contains($"'{BucketName}/", await _all.RunInAsync(0, "data", "backup", _all["backup"]));
     }
 
+    [Theory]
+    [InlineData(Store)]
+    [InlineData(Originals)]
+    public async Task Migrate_BesideAServerWithoutTheBucket_MovesNothing(string section) =>
+        await _all.ServeAsync("data", async client =>
+        {
+            await PutAsync(client, "a");
+            UseBucket(section);
+
+            Assert.Contains("is running", await _all.RunInAsync(2, "data", "originals", "migrate"));
+
+            await AssertOriginalsAsync(client, "a");
+        });
+
     [Fact]
     public async Task Backup_AfterAMigrationByRelease05_KeepsItsImages()
     {

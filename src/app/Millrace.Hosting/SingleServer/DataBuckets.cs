@@ -40,6 +40,10 @@ internal static class DataBuckets
         OriginalsSection, AtomicFile.Read(Path.Combine(data, OriginalsName)),
         GetBucket(settings, OriginalsSection) ?? GetStore(settings));
 
+    /// <summary>Returns whether every configured bucket has been recorded.</summary>
+    public static bool AreRecorded(string data, IConfiguration settings) =>
+        List(settings).TrueForAll(record => AtomicFile.Read(Path.Combine(data, record.FileName)) == record.Bucket);
+
     /// <summary>Records the buckets. Call this once they are in use, so that a mistyped name is not recorded.</summary>
     public static void Record(string data, IConfiguration settings)
     {

@@ -107,6 +107,9 @@ internal sealed class DataDirectory : IDisposable
     /// <summary>Returns the default path of the image cache in a data directory.</summary>
     public static string GetImageCachePath(string folder) => Path.Combine(folder, "pictures");
 
+    /// <summary>Returns whether a server is running with a data directory.</summary>
+    public static bool IsServed(string folder) => IsCurrent(Path.Combine(folder, LockName));
+
     /// <summary>Returns whether a server with API keys enabled is running with a data directory.</summary>
     public static bool HasManagement(DirectoryInfo folder) =>
         File.Exists(Path.Combine(folder.FullName, ManagementName));

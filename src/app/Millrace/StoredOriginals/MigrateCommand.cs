@@ -16,8 +16,10 @@ internal static class MigrateCommand
 {
     private static readonly Option<FileInfo?> SettingsFile = RoleOptions.SettingsFile();
 
-    private static readonly Option<DirectoryInfo?> Data =
-        new("--data") { Description = "Data directory of a single server, which can be running." };
+    private static readonly Option<DirectoryInfo?> Data = new("--data")
+    {
+        Description = "Data directory of a single server. It can be running if it was started with the bucket.",
+    };
 
     private static readonly Option<string[]> Tenants = new("--tenant")
     {
@@ -53,9 +55,31 @@ internal static class MigrateCommand
             .ToListAsync(cancel);
         var counts = await PrintCountsAsync(owners, cancel);
         if (parsed.GetValue(DryRun)) return ExitCode.Done;
+        RejectServerWithoutBucket(parsed.GetValue(Data)?.FullName, app.Configuration);
         await PrepareTrashesAsync(owners, counts, hidden.Target, cancel);
+        await CopyPeaksAsync(owners.Select(owner => owner.Library).Distinct(), named, hidden, cancel);
         if (counts.Sum() > 0) RecordBuckets(parsed.GetValue(Data), app.Configuration);
         return await MigrateAsync(owners, (int)counts.Sum(), hidden, parsed.GetValue(Concurrency), cancel);
+    }
+
+    private static void RejectServerWithoutBucket(string? data, IConfiguration settings)
+    {
+        if (data is null || !DataDirectory.IsServed(data) || DataBuckets.AreRecorded(data, settings)) return;
+        throw new UsageException(
+            "--data: The server is running without the bucket, so it would lose each moved original. Stop it first. "
+            + "With Storage:Originals, you can instead restart it with that setting.");
+    }
+
+    // Billing reads the peaks in every store that is still served. An erased tenant needs them for its last invoice.
+    private static async Task CopyPeaksAsync(
+        IEnumerable<OriginalLibrary> sources, string[] named, HiddenOriginals hidden, CancellationToken cancel)
+    {
+        foreach (var source in sources.Where(source => !hidden.IsServed(source)))
+        {
+            var tenants = new StoredBytesReader(source.Store).ListTenantsAsync(cancel);
+            await foreach (var tenant in tenants.Where(tenant => named.Length == 0 || named.Contains(tenant)))
+                await new OriginalTransfer(source, hidden.Target).CopyPeaksAsync(tenant, cancel);
+        }
     }
 
     // Once an original has been moved, a server that starts without the bucket would lack it.
