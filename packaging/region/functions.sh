@@ -17,6 +17,30 @@ configure_database() {
     ssh root@"$1" 'cd / && runuser -u postgres -- psql -q -o /dev/null -v ON_ERROR_STOP=1' <"$1/postgres/tls.sql"
 }
 
+# start_roles: after `millrace move --final`, sends the hosts their files and the server's seal, and starts all roles.
+start_roles() (
+  [ -s secrets/owner.token ] || { echo "start_roles: run 'millrace move --final' first" >&2; exit 1; }
+  millrace init region --out . >/dev/null && . ./region.env || exit
+  # start ROLE HOSTS
+  start() {
+    for machine in $2; do
+      send "$machine" || exit
+      if [ "$1" = manage ] || [ "$1" = bill ]; then
+        ssh -n root@"$machine" "install -d -o millrace -g millrace -m 750 /var/lib/millrace-$1" || exit
+        ssh root@"$machine" "seal=/var/lib/millrace-$1/seal"'
+          if [ -e $seal ]; then cmp - $seal; else install -o millrace -g millrace -m 600 /dev/stdin $seal; fi' <secrets/seal || exit
+      fi
+      ssh -n root@"$machine" "systemctl enable --now millrace-$1" || exit
+      echo "$1 on $machine has started"
+    done
+  }
+  start manage "$manage"
+  start worker "$worker"
+  start edge "$edge"
+  start webhooks "$webhooks"
+  start bill "$bill"
+)
+
 # deploy ROLE…: generates and sends the files of the roles, and restarts one host at a time. Stops at a host that does not recover.
 deploy() (
   [ $# != 0 ] || { echo 'deploy: name roles: database, queue, manage, worker, edge, webhooks or bill' >&2; exit 1; }

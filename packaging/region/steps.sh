@@ -52,6 +52,9 @@ for host in $millrace; do
   send "$host"
 done
 
+# With the argument "prepare", the region stays empty for `millrace move` (docs/operate/move-to-a-region.md).
+[ "${1:-}" != prepare ] || exit 0
+
 # 5. Start management with the same seal file on every replica, and fetch the owner's token
 for host in $manage; do
   ssh -n root@"$host" 'install -d -o millrace -g millrace -m 750 /var/lib/millrace-manage'

@@ -13,6 +13,7 @@ using Millrace.Hosting;
 using Millrace.Imgproxy;
 using Millrace.Init;
 using Millrace.Jobs;
+using Millrace.Move;
 using Millrace.Pictures;
 using Millrace.Plan;
 using Millrace.Poison;
@@ -88,7 +89,7 @@ internal static class MillraceCommand
             DoctorCommand.Create(), HealthCommand.Create(), TopCommand.Create(), QuarantineCommand.Create(),
             BackupCommands.CreateBackup(), BackupCommands.CreateRestore()),
         new("Set up an installation",
-            ConfigCommand.Create(), InitCommand.Create(), PlanCommand.Create(), RegionsCommand.Create(),
-            OperatorCommands.CreateOperators(), OperatorCommands.CreateAudit()),
+            ConfigCommand.Create(), InitCommand.Create(), MoveCommand.Create(), PlanCommand.Create(),
+            RegionsCommand.Create(), OperatorCommands.CreateOperators(), OperatorCommands.CreateAudit()),
     ];
 }

@@ -8,7 +8,7 @@ namespace Millrace.Webhooks;
 /// Creates tickets for scheduled delivery attempts. Tickets for first attempts are created by
 /// <see cref="JobTickets.CreateWebhook"/>.
 /// </summary>
-internal static class WebhookTickets
+public static class WebhookTickets
 {
     private const string Replay = "replay";
     private static readonly string NoHash = new('0', 64);

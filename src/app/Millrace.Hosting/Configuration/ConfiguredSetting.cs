@@ -13,6 +13,9 @@ namespace Millrace.Hosting.Configuration;
 /// </param>
 internal sealed record ConfiguredSetting(string Key, string? Value, string Origin, bool IsForUs)
 {
+    /// <summary>The <see cref="Origin"/> of the settings that a command has set.</summary>
+    public const string CommandLine = "the command line";
+
     /// <summary>Whether the setting comes from imgproxy's variables or defaults.</summary>
     public bool IsFromImgproxy => Origin is ImgproxyVariables.Origin or ImgproxyDefaults.Origin;
 
@@ -31,7 +34,7 @@ internal sealed record ConfiguredSetting(string Key, string? Value, string Origi
             JsonConfigurationProvider json => (false, _ => json.Source.Path ?? "a file"),
             EnvironmentVariablesConfigurationProvider => (false, DescribeVariable),
             ImgproxySettings translated => (false, _ => translated.Origin),
-            _ => (false, (Func<string, string>)(_ => "the command line")),
+            _ => (false, (Func<string, string>)(_ => CommandLine)),
         };
         return GetKeys(provider, null).Select(key => new ConfiguredSetting(
             key, provider.TryGet(key, out var value) ? value : null, origin(key), isForUs));

@@ -36,6 +36,7 @@ internal static class DurableJobs
         var hasStore = ObjectStores.Add(builder);
         builder.Services.AddSingleton(
             hasStore ? RegionStores.Guard(builder.Services, StoreKinds.Objects, role) : StoreIdentity.CreateNone());
+        MoveCheck.Add(builder.Services);
         Membership.Add(builder, role);
         return hasStore;
     }

@@ -68,6 +68,7 @@ internal sealed class DataDirectory : IDisposable
     {
         WriteAccess.Require("--data", folder.FullName);
         UnfinishedRestore.Reject(folder.FullName);
+        MovedServer.Reject(folder.FullName);
         var opened = AcquireLock(folder);
         try
         {

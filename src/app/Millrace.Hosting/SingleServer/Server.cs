@@ -53,7 +53,7 @@ internal static class Server
             else DataStoreCheck.Verify(arguments.Data.FullName, builder.Configuration);
             await DataStoreCheck.RecordAsync(arguments.Data.FullName, builder.Configuration, cancellationToken);
             return await RoleHost.RunAsync(
-                builder, app => Map(app, folder, management),
+                builder, app => Map(app, arguments, folder, management),
                 (app, address) => GetReadyMessage(address, management, folder.FirstKey)
                     + ExampleImageUrl.BuildMessage(app.Services, address, arguments)
                     + (management is null ? "" : $"\nadmin API: {management.Address} (token in '{folder.SecretPath}')")
@@ -155,7 +155,8 @@ internal static class Server
         return settings;
     }
 
-    private static void Map(WebApplication app, DataDirectory folder, EmbeddedManagement? management)
+    private static void Map(
+        WebApplication app, ServeArguments arguments, DataDirectory folder, EmbeddedManagement? management)
     {
         ConsoleHosting.Use(app);
         app.MapEdge();
@@ -165,6 +166,8 @@ internal static class Server
         // that a script that waits for it finds the other files too.
         app.Lifetime.ApplicationStarted.Register(() => folder.WritePublicUrl(RoleHost.GetListenUrls(app).First()));
         app.Lifetime.ApplicationStarted.Register(() => folder.RecordBuckets(app.Configuration));
+        app.Lifetime.ApplicationStarted.Register(
+            () => StartRecord.Write(arguments, app.Configuration, management?.Site.Id));
         app.Lifetime.ApplicationStarted.Register(
             () => folder.WriteOperatorUrl(app.Services.GetRequiredService<InternalAddresses>().All.First()));
     }

@@ -13,12 +13,15 @@ internal sealed class HostSettings(RegionDescription region, RegionSecrets secre
     private const string Authority = Directory + AuthorityName;
     private const string PostgresPassword = Directory + RegionSecrets.PostgresName;
 
+    /// <summary>Whether management reads the stores for reports and budgets, as it does on a single server.</summary>
+    public bool HasReports { get; init; }
+
     public IReadOnlyList<RoleSetting> Build(string role) => role switch
     {
         "edge" => [.. Listen("http", 8080), .. Edge(), .. Queue(), .. Feed(), .. Stores(), .. Metering(role)],
         "worker" => [.. Listen("http", 9100), .. Worker(), .. Queue(), .. Stores(), .. Metering(role)],
         "webhooks" => [.. Listen("http", 9200), .. Queue(), .. Feed(), .. Store(), RegionName()],
-        "manage" => [.. Listen(region.Scheme, 9300), .. Manage()],
+        "manage" => [.. Listen(region.Scheme, 9300), .. Manage(), .. Reports()],
         _ => [.. Listen("http", 9400), .. Stores(), .. Bill()],
     };
 
@@ -58,6 +61,8 @@ internal sealed class HostSettings(RegionDescription region, RegionSecrets secre
         yield return Json("Kestrel:Certificates:Default:Path", Certificate);
         yield return Json("Kestrel:Certificates:Default:KeyPath", Certificate);
     }
+
+    private RoleSetting[] Reports() => HasReports ? [.. Stores(), RegionName()] : [];
 
     private RoleSetting[] Bill() =>
     [

@@ -3,17 +3,20 @@ using Millrace.Bills;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Imaging.Text;
+using Millrace.Primitives.Files;
 using Millrace.Roles;
 
 namespace Millrace.Init;
 
 /// <summary>
 /// The operator's settings, which take precedence over the generated ones. The files are named <c>all</c>,
-/// <c>ROLE</c> or <c>ROLE@HOST</c>, with the extension <c>.json</c> or <c>.conf</c>.
+/// <c>ROLE</c> or <c>ROLE@HOST</c>, with the extension <c>.json</c> or <c>.conf</c>. Below all of them is
+/// <c>server.json</c>, with the settings of a single server that was moved to the region.
 /// </summary>
 internal sealed class OwnSettings(string directory)
 {
     public const string DirectoryName = "settings";
+    public const string Server = "server";
 
     private const string All = "all";
 
@@ -26,27 +29,42 @@ internal sealed class OwnSettings(string directory)
         "Worker:Edges:AuthorityPath", "Kestrel:Certificates:Default:Path", "Queue:Rabbit:CaFile",
     ];
 
+    /// <summary>Whether a single server was moved to the region.</summary>
+    public bool HasServer => File.Exists(ServerStem + ".json");
+
+    private string ServerStem => Path.Combine(directory, Server);
+
     /// <summary>Returns the settings of a role on a host, in ascending order of precedence.</summary>
     public IEnumerable<RoleSetting> Read(string role, string host) =>
-        GetNames(role, host).SelectMany(name => RoleFiles.Read(Path.Combine(directory, name)));
+        RoleFiles.Read(ServerStem).Where(setting => IsFor(role, setting)).Concat(ReadFiles(GetNames(role, host)));
+
+    /// <summary>Returns whether any of the operator's files replaces or removes a setting.</summary>
+    public bool Overrides(RegionDescription region, RoleSetting setting) =>
+        ReadFiles(GetNames(region)).Any(setting.Replaces);
+
+    /// <summary>Replaces the settings of the server that is being moved.</summary>
+    public void WriteServer(IReadOnlyList<RoleSetting> settings) => AtomicFile.Write(
+        ServerStem + ".json",
+        $"// Written by 'millrace move'. The other files here take precedence.\n{RoleFiles.FormatJson(settings)}",
+        AtomicFile.OwnerOnly);
 
     /// <summary>Checks the files' names and contents.</summary>
     /// <exception cref="UsageException">A file would have no effect, or would stop a role from starting.</exception>
     public void Validate(RegionDescription region)
     {
-        var names = GetNames(region);
+        var names = GetNames(region).SelectMany(name => (string[])[name + ".json", name + ".conf"])
+            .Append(Server + ".json").ToList();
         var failures = new List<string>();
         foreach (var path in Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory) : [])
         {
             // Editors keep such files beside the one that is open.
             if (Path.GetFileName(path) is ['.', ..] or [.., '~']) continue;
-            var extension = Path.GetExtension(path);
-            if (extension is not (".json" or ".conf") || !names.Contains(Path.GetFileNameWithoutExtension(path)))
+            if (!names.Contains(Path.GetFileName(path)))
             {
                 failures.Add($"'{path}' belongs to no role or host of this region. Name it all, ROLE or ROLE@HOST, "
                     + "followed by .json for settings or .conf for options and environment variables.");
             }
-            else if (extension == ".json")
+            else if (Path.GetExtension(path) == ".json")
             {
                 failures.AddRange(ValidateJson(path));
             }
@@ -63,6 +81,18 @@ internal sealed class OwnSettings(string directory)
         let file = name + (setting.Kind == SettingKind.Json ? ".json" : ".conf")
         select $"{DirectoryName}/{file} sets {setting.Name}, so the hosts and TLS of "
             + $"{RegionDirectory.DescriptionName} do not apply to it";
+
+    // These sections contain secrets, which only the roles that read them may have.
+    private static bool IsFor(string role, RoleSetting setting) => setting.Name.Split(':')[0].ToUpperInvariant() switch
+    {
+        "PICTURES" => role is "edge" or "manage",
+        "WEBHOOKS" => role is "edge" or "manage" or "webhooks",
+        "MANAGEMENT" or "WEBCONSOLE" => role is "manage",
+        _ => true,
+    };
+
+    private IEnumerable<RoleSetting> ReadFiles(IEnumerable<string> names) =>
+        names.SelectMany(name => RoleFiles.Read(Path.Combine(directory, name)));
 
     private static IReadOnlyList<string> ValidateJson(string path)
     {

@@ -27,6 +27,7 @@ internal sealed class RegionSecrets(string folder, RegionDescription region)
     public const string RabbitUserName = "rabbit.user";
     public const string RabbitName = "rabbit.password";
     public const string PostgresName = "postgres.password";
+    public const string SealName = "seal";
 
     /// <summary>The file name of the authority of a database whose certificate the region did not issue.</summary>
     public const string DatabaseAuthorityName = "database-authority.pem";
@@ -39,7 +40,6 @@ internal sealed class RegionSecrets(string folder, RegionDescription region)
 
     private const int Bytes = 32;
     private const string CookieName = "erlang.cookie";
-    private const string SealName = "seal";
     private const string StoreKeysName = "store.keys";
     private const string KeyIdVariable = "AWS_ACCESS_KEY_ID";
     private const string KeyVariable = "AWS_SECRET_ACCESS_KEY";

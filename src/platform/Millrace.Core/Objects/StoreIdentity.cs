@@ -102,6 +102,8 @@ public sealed class StoreIdentity(ObjectKey key)
         IObjectStore store, ObjectKey key, CancellationToken cancellationToken)
     {
         if (await FindAsync(store, key, cancellationToken) is { } found) return found;
+        if (key == Key && await MoveMark.ExistsAsync(store, cancellationToken))
+            throw new ObjectStoreException(ObjectStoreFault.Unavailable, MoveMark.Unfinished);
         await store.PutAsync(key, Encoding.ASCII.GetBytes(CreateId()), PutMode.Create, cancellationToken);
 
         // Another process may have created the object first.

@@ -64,12 +64,16 @@ internal static partial class DynamoItems
         return isEnd && ofDay == 0 ? "2400" : FormatInvariant($"{ofDay / 60:D2}{ofDay % 60:D2}");
     }
 
+    public static Dictionary<string, AttributeValue> ToKey(LedgerRow row)
+    {
+        var minute = MinuteRange.ToMinuteNumber(row.Sum.Minute);
+        return CreateItem(GetUsagePartitionKey(row.Sum.Tenant, minute),
+            FormatInvariant($"{GetSortKeyPrefix(minute, isEnd: false)}#{row.Key}"));
+    }
+
     public static Dictionary<string, AttributeValue> ToItem(LedgerRow row, TimeSpan keep)
     {
-        var sum = row.Sum;
-        var minute = MinuteRange.ToMinuteNumber(sum.Minute);
-        var item = CreateItem(GetUsagePartitionKey(sum.Tenant, minute),
-            FormatInvariant($"{GetSortKeyPrefix(minute, isEnd: false)}#{row.Key}"));
+        var (sum, item) = (row.Sum, ToKey(row));
         WriteSum(item, sum);
         item[Expires] = Number((sum.Minute + keep).ToUnixTimeSeconds());
         if (row.Counts is not { } counts) return item;

@@ -23,8 +23,6 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
     private readonly DynamoLedgerOptions _options;
     private readonly AmazonDynamoDBClient _client;
     private readonly DynamoTable _table;
-    private readonly DynamoWriter _writes;
-    private readonly DynamoReader _reads;
     private readonly CheckpointArchive _archive;
     private volatile bool _isTableVerified;
 
@@ -44,13 +42,17 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
             new RetrySettings(_options.TryTimeout, _options.RetryDelay, _options.TriesMax), DynamoFailure.Classify,
             metrics.RecordRetry, time, new Jitter(new Random(seed)));
         _table = new DynamoTable(_client, retries, _options, time, findStore);
-        _reads = new DynamoReader(_client, retries, _options);
-        _writes = new DynamoWriter(_client, _reads, retries, _options);
-        _archive = new CheckpointArchive(_reads, _writes);
-        Totals = new DailyTotals(_reads, _writes, _archive, _options);
+        Reader = new DynamoReader(_client, retries, _options);
+        Writer = new DynamoWriter(_client, Reader, retries, _options);
+        _archive = new CheckpointArchive(Reader, Writer);
+        Totals = new DailyTotals(Reader, Writer, _archive, _options);
     }
 
     internal DailyTotals Totals { get; }
+
+    internal DynamoReader Reader { get; }
+
+    internal DynamoWriter Writer { get; }
 
     /// <summary>Whether this process has stored a checkpoint. Other processes may lack write access.</summary>
     internal bool IsRecorder { get; private set; }
@@ -86,7 +88,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         await EnsureTableAsync(cancellationToken);
         var name = string.Create(
             CultureInfo.InvariantCulture, $"{batch.Recorder}#{batch.Epoch}#{batch.First}-{batch.Last}#{batch.Hash}");
-        await _writes.RunAsync(name, rows, cancellationToken);
+        await Writer.RunAsync(name, rows, cancellationToken);
     }
 
     public IAsyncEnumerable<UsageSum> ReadAsync(
@@ -115,7 +117,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
                 [":t"] = item["t"],
             },
         };
-        await _writes.TryPutAsync("store a checkpoint", () => request, cancellationToken);
+        await Writer.TryPutAsync("store a checkpoint", () => request, cancellationToken);
         // Billing writes only final checkpoints.
         if (!epoch.HasEnded) IsRecorder = true;
     }
@@ -138,7 +140,7 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         var isFirst = true;
         foreach (var day in minutes.SplitByDay())
         {
-            var sums = SelectSums(_reads.ReadDayAsync(tenant, day, isFirst, cancellationToken));
+            var sums = SelectSums(Reader.ReadDayAsync(tenant, day, isFirst, cancellationToken));
             isFirst = false;
             await foreach (var minute in UsagePeriods.AggregateAsync(sums, UsageGranularity.Minute))
             {
@@ -159,12 +161,12 @@ public sealed class DynamoLedger : IUsageLedger, IUsageRows, IDisposable
         {
             await foreach (var one in ListTenantsAsync(tenant, day.From, cancellationToken))
             {
-                await foreach (var row in _reads.ReadDayAsync(one, day, isBeginning: false, cancellationToken))
+                await foreach (var row in Reader.ReadDayAsync(one, day, isBeginning: false, cancellationToken))
                     yield return row.ToRow();
             }
         }
     }
 
     private IAsyncEnumerable<string> ListTenantsAsync(string? tenant, long day, CancellationToken cancellationToken) =>
-        tenant is null ? _reads.ListTenantsAsync(day, cancellationToken) : new[] { tenant }.ToAsyncEnumerable();
+        tenant is null ? Reader.ListTenantsAsync(day, cancellationToken) : new[] { tenant }.ToAsyncEnumerable();
 }

@@ -36,6 +36,17 @@ internal sealed class SqliteLedgerReader(string folder) : IUsageRows
         ORDER BY minute, tenant, key LIMIT $most
         """;
 
+    private const string AllDaysSql = """
+        SELECT tenant, minute, sum(row_count), sum(row_count) || ' ' || sum(answers) || ' ' || sum(billable)
+        FROM daily GROUP BY tenant, minute
+        """;
+
+    // Besides usage and epochs, these tables only speed up reads and detect repeated deliveries.
+    private const string UnknownTablesSql = """
+        SELECT name FROM sqlite_schema
+        WHERE type = 'table' AND name NOT IN ('usage', 'epochs', 'daily', 'jobs', 'rolled_up')
+        """;
+
     private const string EpochsSql = """
         SELECT recorder, epoch, began_ms, delivered, reaches_ms, ended FROM epochs
         WHERE NOT ended OR reaches_ms >= $after ORDER BY recorder, epoch
@@ -92,6 +103,29 @@ internal sealed class SqliteLedgerReader(string folder) : IUsageRows
             cancellationToken.ThrowIfCancellationRequested();
             yield return epoch;
         }
+    }
+
+    /// <summary>Returns the name of a table that a copy of the rows and checkpoints would omit, or null.</summary>
+    public string? FindUnknownTable()
+    {
+        using var file = LedgerFile.OpenForReading(folder);
+        return Query(file, UnknownTablesSql, reader => reader.GetString(0)).FirstOrDefault();
+    }
+
+    public List<LedgerDay> ListDays()
+    {
+        using var file = LedgerFile.OpenForReading(folder);
+        return Query(file, AllDaysSql, reader => new LedgerDay(
+            reader.GetString(0), reader.GetInt64(1), reader.GetInt64(2), reader.GetString(3)));
+    }
+
+    /// <summary>Returns a tenant's rows with their keys, as they are at one instant.</summary>
+    public List<LedgerRow> ReadRows(string tenant, MinuteRange minutes)
+    {
+        using var file = LedgerFile.OpenForReading(folder);
+        return Query(
+            file, RowsOfTenantSql, ReadRow, ("$tenant", tenant), ("$from", minutes.From), ("$key", ""),
+            ("$until", minutes.Until), ("$most", int.MaxValue));
     }
 
     private async IAsyncEnumerable<UsageRow> RowsAsync(

@@ -11,11 +11,11 @@ internal sealed partial class DatabaseMigrator(
     DatabaseConnector database, SecretEncryptor sealing, TimeProvider time, ILogger<DatabaseMigrator> log,
     DatabaseWaitObserver? observer = null)
 {
+    /// <summary>The ID of the advisory lock that a migration holds ("mill" in ASCII).</summary>
+    public const long PostgresLock = 0x6D696C6C;
+
     // On SQLite, EF Core's migration lock is a row, which remains if the process is killed during a migration.
     private const string ClearMigrationLockSql = "DELETE FROM \"__EFMigrationsLock\"";
-
-    // An arbitrary advisory lock ID ("mill" in ASCII).
-    private const long PostgresLock = 0x6D696C6C;
 
     private const string SealOwner = "seal-check";
 
@@ -98,6 +98,7 @@ internal sealed partial class DatabaseMigrator(
         await using var guard = database.Open();
         await using var held = await AcquireLockAsync(guard, cancellationToken);
         db.Database.SetCommandTimeout(database.Options.StartTimeout);
+        await ImportMark.RemoveAsync(db, cancellationToken);
         await MigrateAsync(db, cancellationToken);
     }
 
