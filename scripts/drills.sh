@@ -30,7 +30,7 @@ simulate() {
 drills() {
   need_dotnet
   case "${1:-}" in
-    kernel-kill | poison | stop | docs | upgrade) ;;
+    kernel-kill | poison | stop | move-to-region | docs | upgrade) ;;
     power-cut-server) power_cut_drill "$@" ;;
     *) region_drills "$@" ;;
   esac
@@ -41,6 +41,7 @@ drills() {
       kernel-kill) bench/run death --deaths 100 ;;
       poison) drill_tests '*FaultTests' ;;
       stop) drill_tests '*EndTests' ;;
+      move-to-region) move_drill ;;
       docs) prepare_machines; drills/machines/run docs/operate/{regions,runbook,security,backup,upgrade}.md drills/machines/tenant.md ;;
       upgrade) upgrade_drill 0.7 7cb7319a ;;
       *) die "'$name' cannot be combined with these drills; run it separately" ;;
@@ -51,6 +52,12 @@ drills() {
 drill_tests() {
   build_one tests/Millrace.Servers.Tests src clients/dotnet tests
   artifacts/bin/Millrace.Servers.Tests/debug/Millrace.Servers.Tests --output Detailed --filter-class "$1"
+}
+
+move_drill() {
+  want_sandbox; want_engines; want_postgres; want_node; want_clock; install_missing
+  dynalite; install_minio
+  drill_tests '*MoveDrillTests'
 }
 
 # The disks are mounted in a private mount namespace, which disappears with its last process.

@@ -1,0 +1,39 @@
+using System.Runtime.Versioning;
+
+namespace Millrace.Commands.Tests.Init;
+
+/// <summary>Tests the shell commands around <c>millrace move</c>.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class MoveStepsTests
+{
+    [Fact]
+    public async Task Prepare_StartsNoRole_AndStartRoles_InstallsTheServersSealAfterTheFinalCopy()
+    {
+        using var admin = new AdminMachine();
+        await admin.ExpectAsync("""
+            sed -i '2i echo "$*" >>"$(dirname "$0")/../calls"' bin/ssh
+            millrace init region --hosts '
+              edge=e1,e2 worker=w webhooks=m bill=m queue=q manage=m database=d store=https://store/millrace'
+            cp millrace.deb region/
+            mkdir -p lib/millrace-manage lib/millrace-bill
+            sh region/steps.sh prepare
+            cd region && . ./region.env
+            if start_roles; then exit 9; fi
+            """);
+        Assert.Contains("millrace.deb", admin.Read("calls"));
+        Assert.DoesNotContain("enable --now", admin.Read("calls"));
+
+        var output = await admin.ExpectAsync("""
+            cd region && . ./region.env
+            echo token >secrets/owner.token
+            echo other | tee ../lib/millrace-manage/seal >../lib/millrace-bill/seal
+            if start_roles >/dev/null; then exit 9; fi
+            echo other >secrets/seal
+            start_roles
+            """);
+
+        Assert.Equal(
+            ["manage on m", "worker on w", "edge on e1", "edge on e2", "webhooks on m", "bill on m"],
+            output.Trim().Replace(" has started", "", StringComparison.Ordinal).Split('\n'));
+    }
+}
