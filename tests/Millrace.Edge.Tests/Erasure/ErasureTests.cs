@@ -234,7 +234,8 @@ public sealed class ErasureTests
             null, null, ("Pictures:Cache:Folder", folder["cache"]), ("Pictures:Cache:FreeBytesMin", "0"),
             ("Pictures:Cache:SharedKeep", "1.00:00:00"));
         await server.PutAsync("card.png", 1);
-        string[] marks = [Seller + "replaced.png", "moved.png", "logo.png"];
+        // The last watermark has more folders than a cached image can have tags.
+        string[] marks = [Seller + "replaced.png", "moved.png", "logo.png", Seller + "a/b/c/d/e/f/g/h/deep.png"];
         foreach (var (index, mark) in marks.Index())
         {
             await server.PutAsync(mark, 7 + index);
@@ -245,7 +246,8 @@ public sealed class ErasureTests
         await server.MoveAsync(marks[1], Seller + "moved.png");
         await server.Get<OriginalLibraries>().All[0].ReleaseGarbageAsync(KeyServer.Tenant);
         await server.Get<ImageCache>().FlushAsync();
-        await Wait.UntilAsync(() => FindCards().Count == 6, "the disk and the shared cache have the cards");
+        await Wait.UntilAsync(() => FindCards().Count == 8, "the disk and the shared cache have the cards");
+        Assert.Equal(0, await server.Get<ImageCache>().PurgeAsync(KeyServer.Tenant, source: null, "unrelated"));
 
         await server.EraseAsync();
 

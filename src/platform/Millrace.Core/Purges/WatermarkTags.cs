@@ -3,7 +3,10 @@ namespace Millrace.Core.Purges;
 /// <summary>The cache tags by which an erasure finds the images that show a stored original as a watermark.</summary>
 public static class WatermarkTags
 {
-    /// <summary>Selects the files in a disk cache of release 0.7 or earlier, which have no such tags.</summary>
+    /// <summary>
+    /// Selects the images whose watermarks have no tags, because there would be too many, or because they are in a
+    /// disk cache of release 0.7 or earlier.
+    /// </summary>
     public const string Unknown = Prefix + "unknown";
 
     /// <summary>The hash of <see cref="Unknown"/> for every tenant, because a file's name has only hashes.</summary>

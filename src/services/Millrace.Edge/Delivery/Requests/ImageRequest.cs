@@ -1,3 +1,4 @@
+using Millrace.Core.Purges;
 using Millrace.Edge.Conversion;
 using Millrace.Edge.Delivery.Cache;
 using Millrace.Edge.Delivery.Owners;
@@ -83,8 +84,12 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
 
     public CacheLabels GetLabels()
     {
-        List<string> tags = [.. Url.CacheTags, .. Watermarks.SelectMany(mark => mark.GetCacheTags())];
+        List<string> tags = [.. Url.CacheTags];
         if (Original is not null) tags.Add(Original.Stored.CacheTag);
+        List<string> all = [.. tags.Union(Watermarks.SelectMany(mark => mark.GetCacheTags()))];
+
+        // An entry with too many tags matches every purge by tag, although only erasures look for watermarks.
+        tags = all.Count > CacheLabels.TagsMax ? [.. tags, WatermarkTags.Unknown] : all;
         return CacheLabels.Create(Owner.Caller.Tenant, Url.Source, tags);
     }
 
