@@ -14,7 +14,10 @@ public sealed record OriginalQuery(string Prefix, string? After, int Limit)
     /// <summary>Whether paths that have a slash after the prefix are listed as one entry for their folder.</summary>
     public bool GroupsFolders { get; init; }
 
-    /// <summary>Text that the last segment of a path must contain, in any case and with any accents.</summary>
+    /// <summary>
+    /// Text that the last segment of a path must contain, in any case and with any accents. Unless folders are grouped,
+    /// a search also lists the matching folders at any depth.
+    /// </summary>
     public string Search { get; init; } = "";
 
     /// <summary>The earliest modification time of a listed original, or null. Folders are always listed.</summary>
@@ -36,12 +39,14 @@ public sealed record OriginalPage(
 /// <summary>Reads one page from a commit. The content of a folder is skipped without being read.</summary>
 internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit commit, OriginalQuery query)
 {
+    private bool FindsFolders => query.Search.Length > 0 && !query.GroupsFolders;
+
     public async Task<OriginalPage> ReadAsync(CancellationToken cancellationToken)
     {
         var page = new OriginalPage([], [], null, commit.Bytes, commit.Count);
         var (originals, folders, examined, last) = (new List<StoredOriginal>(), new List<string>(), 0, "");
         var search = OriginalPath.RemoveAccents(query.Search);
-        await foreach (var (path, original) in ListAsync(cancellationToken))
+        await foreach (var (path, original) in ListWithFoldersAsync(cancellationToken))
         {
             if (originals.Count + folders.Count == query.Limit || ++examined > OriginalQuery.ExaminedMax)
                 return page with { Originals = originals, Folders = folders, Next = last };
@@ -52,6 +57,24 @@ internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit
             else if (IsInPeriod(original.ModifiedAt)) originals.Add(original);
         }
         return page with { Originals = originals, Folders = folders };
+    }
+
+    // A folder sorts directly before its content, so it is new if it follows the previous entry.
+    private async IAsyncEnumerable<(string Path, StoredOriginal? Original)> ListWithFoldersAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var previous = string.CompareOrdinal(query.After, query.Prefix) < 0 ? query.Prefix : query.After!;
+        await foreach (var (path, original) in ListAsync(cancellationToken))
+        {
+            var start = path.AsSpan().CommonPrefixLength(previous);
+            while (FindsFolders && path.IndexOf('/', start) is >= 0 and var slash)
+            {
+                start = slash + 1;
+                yield return (path[..start], null);
+            }
+            yield return (path, original);
+            previous = path;
+        }
     }
 
     // A folder has no original.
@@ -84,5 +107,5 @@ internal sealed class OriginalListing(IndexTree tree, string tenant, IndexCommit
     private static string GetName(string path) => path[(path.TrimEnd('/').LastIndexOf('/') + 1)..];
 
     // The character after the slash is the digit zero, so this text follows every path in the folder.
-    private static string GetSuccessor(string path) => path.EndsWith('/') ? path[..^1] + '0' : path + '\0';
+    private string GetSuccessor(string path) => path.EndsWith('/') && !FindsFolders ? path[..^1] + '0' : path + '\0';
 }

@@ -27,8 +27,9 @@ public sealed class OriginalBulkTests
                 below.Select(path => path.IndexOf('/', prefix.Length) is >= 0 and var at ? path[..(at + 1)] : path)
                     .Distinct(),
                 await ListAsync(library, new(prefix, null, limit) { GroupsFolders = true }));
+            var entries = below.SelectMany(OriginalSelection.GetAllOf).Select(each => each.Text).Distinct();
             Assert.Equal(
-                below.Where(path => path.Split('/')[^1] is "B" or "a b"),
+                entries.Where(path => path.Length > prefix.Length && path.TrimEnd('/').Split('/')[^1] is "B" or "a b"),
                 await ListAsync(library, new(prefix, null, limit) { Search = "b" }));
         }
     }

@@ -36,7 +36,7 @@ public sealed record OriginalPageDto(
     [property: Description("The number of all of the tenant's originals.")] long StoredCount,
     [property: Description("The plan's limit on storedBytes, or null if there is none.")] long? StoredBytesMax)
 {
-    [Description("The paths of the page's folders, each with a final slash. Included only with a delimiter.")]
+    [Description("The page's folders, each with a final slash. Included only with a delimiter or a search.")]
     public IReadOnlyList<string>? Folders { get; init; }
 
     [Description("The ID of the tenant that owns the originals.")]

@@ -13,6 +13,10 @@ public static class OriginalPath
     /// <summary>The maximum length of a path in UTF-8.</summary>
     public const int BytesMax = 1_024;
 
+    private static readonly Dictionary<char, string> PlainSpellings =
+        "łl ŁL øo ØO đd ĐD ðd ÐD ħh ĦH ŧt ŦT ıi ßss ẞSS æae ÆAE œoe ŒOE þth ÞTH".Split(' ')
+            .ToDictionary(entry => entry[0], entry => entry[1..]);
+
     /// <summary>Returns whether a source URL has the scheme of stored originals. Its path may be invalid.</summary>
     public static bool IsSource(string? source) => source?.StartsWith("original:", StringComparison.Ordinal) == true;
 
@@ -37,10 +41,10 @@ public static class OriginalPath
     public static string Decompose(string path) =>
         Ascii.IsValid(path) ? path : UnicodeComposition.Instance.Normalize(path, composes: false);
 
-    /// <summary>Returns the composed form of a text without its accents, for searching and sorting.</summary>
+    /// <summary>Returns a composed text without accents, strokes and ligatures, for searching and sorting.</summary>
     public static string RemoveAccents(string text) => Ascii.IsValid(text)
         ? text
-        : Normalize(string.Concat(Decompose(text).Where(letter => letter is < '\u0300' or > '\u036F')));
+        : Normalize(string.Concat(Decompose(text).Select(GetPlainSpelling)));
 
     /// <summary>Returns a sentence that explains why a path is invalid, or null if the path is valid.</summary>
     public static string? Check(string path)
@@ -53,6 +57,11 @@ public static class OriginalPath
         if (path.Contains('\\')) return "The path contains a backslash.";
         return CheckSegments(path.Split('/'));
     }
+
+    // Unicode does not decompose the letters with a stroke, or the ligatures.
+    private static string GetPlainSpelling(char letter) => letter is >= '\u0300' and <= '\u036F'
+        ? ""
+        : PlainSpellings.GetValueOrDefault(letter) ?? letter.ToString();
 
     // Browsers and proxies rewrite such segments, so the original could not be addressed reliably.
     private static string? CheckSegments(string[] segments)

@@ -43,7 +43,7 @@ internal sealed class OriginalListEndpoint(OriginalLibraries libraries, Original
             [.. page.Originals.Select(OriginalResponse.ToDto)], page.Next is { } next ? ToCursor(next) : null,
             page.StoredBytes, page.StoredCount, caller.Limits?.StoredBytesMax)
         {
-            Folders = selection.GroupsFolders ? page.Folders : null,
+            Folders = selection.GroupsFolders || selection.Search.Length > 0 ? page.Folders : null,
             Tenant = caller.Tenant,
             HistoryId = historyId,
         });

@@ -140,8 +140,8 @@ internal static class OriginalOperations
             Query("prefix", "The text with which the paths must start. It does not have to end in a slash. If no path "
                 + "starts with it, its composed Unicode form (NFC) is used."),
             Query("delimiter", "A slash lists each folder below the prefix as one entry of 'folders'."),
-            Query("search", "Text in the file name, ignoring case and accents. A request examines at most "
-                + $"{OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
+            Query("search", "Text in the name of a file or folder, ignoring case and accents. A request examines at "
+                + $"most {OriginalQuery.ExaminedMax} paths, so a page can be empty although more pages follow."),
             .. TimeRange.Describe("modification"), .. OriginalListEndpoint.Pages.Describe("entries"),
         ],
         Problems = [.. KeyProblems, .. CommonProblems],
