@@ -19,6 +19,7 @@ internal sealed class KeyServer : IAsyncDisposable
     public const int Revoked = 4;
     public const int Expired = 5;
     public const int OfDeleted = 6;
+    public const int ExportOfDeleted = 61;
     public const int ConvertOnly = 7;
     public const int JobsOnly = 8;
     public const int Unknown = 99;
@@ -119,7 +120,8 @@ internal sealed class KeyServer : IAsyncDisposable
             Accounts.Key(Revoked, Tenant) with { IsRemoved = true },
             Accounts.Key(Expired, Tenant) with { ExpiresAt = DateTimeOffset.UnixEpoch },
             Accounts.Key(OfDeleted, "tenant-d"), Accounts.Key(ConvertOnly, Tenant, KeyScopes.Convert),
-            Accounts.Key(JobsOnly, Tenant, KeyScopes.Jobs));
+            Accounts.Key(JobsOnly, Tenant, KeyScopes.Jobs),
+            Accounts.Key(ExportOfDeleted, "tenant-d", KeyScopes.Export));
         return feed;
     }
 

@@ -25,7 +25,7 @@ public abstract partial class ManagementContract
     public async Task SearchTenants_MatchesLiteralTextInAnyCaseAcrossPages()
     {
         var app = await OpenWithPlanAsync();
-        string[] names = ["Acme", "The ACME shop", "50% *off*", "a_b [c]?", "x\\y", "Öl (für 1.5$)"];
+        string[] names = ["Acme", "The ACME shop", "50% *off*", "a_b [c]?", "x\\y", "Öl (für 1.5$)", "Łódź Gieße"];
         var all = AssertSuccess(await app.Tenants.CreateAsync(
             TestApp.Actor, [.. names.Select(name => new NewTenant(name, Plan))], Cancel));
         (string Text, string[] Names)[] searches =
@@ -33,6 +33,7 @@ public abstract partial class ManagementContract
             ("aCme", names[..2]), ("%", [names[2]]), ("*", [names[2]]), ("_", [names[3]]), ("[c]?", [names[3]]),
             ("\\", [names[4]]), ("t", [names[1]]), (all[4].Id[..12], [names[4]]), ("none", []),
             ("ol (FUR 1.5$)", [names[5]]), ("ácmè", names[..2]), ("a.m", []), (new('o', 253), []),
+            ("lodz giesse", [names[6]]), ("Gieße", [names[6]]),
         ];
 
         foreach (var (text, expected) in searches)

@@ -159,7 +159,8 @@ public static class EdgeComposition
         var aliases = LivenessPaths.GetPatterns(
             services.GetRequiredService<ImageUrlRules>().PathPrefix,
             services.GetRequiredService<IOptions<HealthOptions>>().Value.Path, includesRoot);
-        routes.MapApiHealth(services.GetRequiredService<EdgeReadiness>().HandleAsync, aliases).ValidatesOwnQuery();
+        routes.MapApiHealth(services.GetRequiredService<EdgeReadiness>().HandleAsync, aliases).ValidatesOwnQuery()
+            .MapGet(HostCheck.Path, new HostCheck(services.GetService<IdentityCache>()).HandleAsync);
     }
 
     // Without API keys, the edge is not told about other edges, and tenants have no limits to divide among edges.

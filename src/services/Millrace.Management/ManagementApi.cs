@@ -33,6 +33,7 @@ internal sealed class ManagementApi(
         identities.MapOperatorEndpoint(routes);
         MapTenantResources(routes, TenantRoute.Admin);
         _extras.MapOperatorOnly(routes);
+        new KeyEndpoints(keys, time).MapExportKeys(routes);
         new PlanEndpoints(plans).Map(routes);
         reports.MapStatus(routes);
         new AuditEndpoints(audit, names).Map(routes);
@@ -55,7 +56,7 @@ internal sealed class ManagementApi(
         new PurgeEndpoints(purges).Map(routes, at);
         reports.Map(routes, at);
         budgets.Map(routes, at);
-        new SigningPairEndpoints(extras).Map(routes, at);
+        new SigningPairEndpoints(extras, time).Map(routes, at);
         new WebhookConfigEndpoints(extras).Map(routes, at);
         _extras.Map(routes, at);
     }

@@ -44,4 +44,7 @@ public enum ManagementErrorCode
 
     /// <summary>Several resources have the given name.</summary>
     Ambiguous,
+
+    /// <summary>The idempotency key belongs to another request.</summary>
+    KeyReused,
 }

@@ -2,6 +2,7 @@ using CsCheck;
 using Microsoft.AspNetCore.Http;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Jobs;
+using Millrace.Web.Operations;
 
 namespace Millrace.Edge.Tests.Jobs;
 

@@ -17,6 +17,9 @@ public record PairForm
 {
     [Description("Signing pair ID.")]
     public required string Id { get; init; }
+
+    [Description("Time at which the pair was generated or imported. Omitted if it was not recorded.")]
+    public DateTimeOffset? CreatedAt { get; init; }
 }
 
 /// <summary>The response for a generated signing pair. This is the only response that contains the secrets.</summary>

@@ -167,8 +167,9 @@ public sealed class IdentityTable
     {
         // A key can arrive before its tenant, and a tenant before its plan.
         if (row.Current is not { } tenant || tenant.Limits is not { } limits) return default;
-        if (tenant.IsRemoved || tenant.State == TenantState.Deleted) return new(KeyStatus.Void, default);
-        var standing = tenant.State == TenantState.Active ? KeyStatus.Live : KeyStatus.Suspended;
+        var state = scopes == KeyScopes.Export ? TenantState.Active : tenant.State;
+        if (tenant.IsRemoved || state == TenantState.Deleted) return new(KeyStatus.Void, default);
+        var standing = state == TenantState.Active ? KeyStatus.Live : KeyStatus.Suspended;
         return new(standing, new Caller(row.Name, key, scopes, limits, tenant.Extras));
     }
 

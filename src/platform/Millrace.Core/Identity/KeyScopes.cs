@@ -28,6 +28,12 @@ public enum KeyScopes
     OriginalsWrite = 32,
     OriginalsDelete = 64,
     Originals = OriginalsRead | OriginalsWrite | OriginalsDelete,
+
+    /// <summary>
+    /// The only scope of an export key, which lists and downloads originals until its tenant is erased. It cannot be
+    /// requested for another key. An edge that does not know this value grants the key nothing.
+    /// </summary>
+    Export = 128,
 }
 
 /// <summary>The API names of scopes, and the scopes that others include.</summary>
@@ -46,8 +52,9 @@ public static class KeyScopeNames
     /// <summary>Returns <see cref="KeyScopes.None"/> for an unknown name.</summary>
     public static KeyScopes Parse(string name) => Array.Find(Names, each => each.Name == name).Scope;
 
-    public static IReadOnlyList<string> GetNames(this KeyScopes scopes) =>
-        [.. Names.Where(each => scopes.HasFlag(each.Scope)).Select(each => each.Name)];
+    public static IReadOnlyList<string> GetNames(this KeyScopes scopes) => scopes == KeyScopes.Export
+        ? ["export"]
+        : [.. Names.Where(each => scopes.HasFlag(each.Scope)).Select(each => each.Name)];
 
     /// <summary>Adds the scopes that the given ones include.</summary>
     public static KeyScopes Expand(this KeyScopes scopes) =>

@@ -126,6 +126,10 @@ public sealed class WebhookDirectory
 /// <param name="Events">The events that the endpoint subscribes to.</param>
 public sealed record WebhookEndpoint(string Tenant, string Name, Uri Url, IReadOnlyList<WebhookEvent> Events)
 {
+    /// <summary>Returns whether the endpoint gets a message. An upload's event needs no subscription.</summary>
+    public bool Accepts(WebhookDelivery delivery) =>
+        delivery.IsOriginalEvent || Events.Any(each => each.ToTypeName() == delivery.Type);
+
     /// <summary>
     /// Determines whether a URL equals or is under the endpoint's URL. The scheme, host and port must match, and the
     /// path must start with all segments of the endpoint's path.

@@ -15,7 +15,7 @@ internal static class PlanErrors
         Problem.Create(ProblemKinds.RateLimited) with
         {
             Allowed = Text(
-                $"{limits.RequestsPerSecond:0.###} requests per second, with bursts of up to {limits.Burst}"),
+                $"{limits.RequestsPerSecond:0.######} requests per second, with bursts of up to {limits.Burst}"),
             RetryAfter = WholeSeconds(retryAfter),
         };
 
@@ -58,10 +58,8 @@ internal static class PlanErrors
         foreach (var budget in caller.Extras?.Budgets ?? [])
         {
             if (!budget.IsHard || budget.GetReachedPercent(time.GetUtcNow()) < TenantBudget.ExceededPercent) continue;
-            return Problem.Create(ProblemKinds.BudgetExceeded, $"The {budget.Owner} has limited the conversions.") with
-            {
-                ClosesConnection = true,
-            };
+            var detail = $"The {budget.Owner} has limited the conversions. Only the {budget.Owner} can change that.";
+            return Problem.Create(ProblemKinds.BudgetExceeded, detail) with { ClosesConnection = true };
         }
         return null;
     }

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 using Millrace.Core.Originals;
-using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
 using Millrace.Edge.Http.Telemetry;
 using Millrace.Imaging.Text;

@@ -45,13 +45,13 @@ public static class OriginalsComposition
         var list = services.GetRequiredService<OriginalListEndpoint>();
         var preview = services.GetRequiredService<PreviewEndpoint>();
         api.Map("GET HEAD", Root, OriginalOperations.ListOriginals, list.HandleAsync)
-            .RequiresInAnyRegion(KeyScopes.OriginalsRead);
-        api.Map("GET", one, OriginalOperations.Get, original.GetAsync).RequiresInAnyRegion(KeyScopes.OriginalsRead);
+            .RequiresOrExportKey(KeyScopes.OriginalsRead);
+        api.Map("GET", one, OriginalOperations.Get, original.GetAsync).RequiresOrExportKey(KeyScopes.OriginalsRead);
         api.Map("GET", Root + ":preview", OriginalOperations.Preview, preview.HandleAsync)
             .Requires(KeyScopes.OriginalsRead);
 
         // Conditional writes and deletions need the ETag.
-        api.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).RequiresInAnyRegion(KeyScopes.Originals);
+        api.Map("HEAD", one, OriginalOperations.Head, original.GetAsync).RequiresOrExportKey(KeyScopes.Originals);
         api.Map("PUT", one, OriginalOperations.Put, original.PutAsync).Requires(KeyScopes.OriginalsWrite);
         api.Map("DELETE", one, OriginalOperations.Delete, original.DeleteAsync).Requires(KeyScopes.OriginalsDelete);
         var sign = services.GetRequiredService<SignUploadEndpoint>();

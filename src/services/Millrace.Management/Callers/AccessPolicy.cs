@@ -16,7 +16,7 @@ internal sealed record AccessPolicy(CallerKind Of, OperatorRole Role = default) 
     /// <summary>Requires a tenant API key with the <c>account</c> scope.</summary>
     public static AccessPolicy Tenant { get; } = new(CallerKind.Tenant);
 
-    /// <summary>Requires a tenant API key with any scope.</summary>
+    /// <summary>Requires a tenant API key with any scope. An export key is rejected.</summary>
     public static AccessPolicy AnyKey { get; } = new(CallerKind.Tenant) { AcceptsAnyScope = true };
 
     /// <summary>Requires a feed credential or the cluster secret, which edges and webhook senders use.</summary>

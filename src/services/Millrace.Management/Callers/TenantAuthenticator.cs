@@ -26,7 +26,7 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
         try
         {
             var found = await feed.FindKeyAsync(Self, KeyHash.Compute(token), context.RequestAborted);
-            return Authorize(context, found, access.AcceptsAnyScope ? KeyScopes.None : KeyScopes.Account);
+            return Authorize(context, found, access.AcceptsAnyScope ? KeyScopes.All.Expand() : KeyScopes.Account);
         }
         catch (IdentityFeedException)
         {
@@ -39,7 +39,7 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
     }
 
     private Result<ManagementCaller, Problem> Authorize(
-        HttpContext context, IReadOnlyList<IdentityEntry> found, KeyScopes scope)
+        HttpContext context, IReadOnlyList<IdentityEntry> found, KeyScopes accepted)
     {
         var key = found.OfType<KeyEntry>().FirstOrDefault();
         var tenant = found.OfType<TenantEntry>().FirstOrDefault();
@@ -48,7 +48,7 @@ internal sealed class TenantAuthenticator(IIdentityFeed feed, InvalidKeyLimiter 
         if (!isLive) return RejectInvalidKey(context);
         if (tenant!.State == TenantState.Suspended)
             return Problem.Create(ProblemKinds.TenantSuspended) with { ClosesConnection = true };
-        return key!.Scopes.HasFlag(scope) ? new ManagementCaller { Key = key } : CreateMissingScopeProblem();
+        return (key!.Scopes & accepted) != 0 ? new ManagementCaller { Key = key } : CreateMissingScopeProblem();
     }
 
     private Problem RejectInvalidKey(HttpContext context)

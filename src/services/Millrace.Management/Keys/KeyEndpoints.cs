@@ -1,6 +1,8 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Millrace.Core.Identity;
+using Millrace.Management.Callers;
+using Millrace.Management.Operators;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Web.OpenApi;
@@ -48,6 +50,19 @@ internal sealed class KeyEndpoints(KeyRepository keys, TimeProvider time)
             Problems = [ProblemKinds.ResourceNotFound],
         }, RevokeAsync);
     }
+
+    public void MapExportKeys(RouteTable routes) =>
+        new OperationMap(routes, TenantRoute.Admin.Prefix, KeyJson.Default).Post(
+            "/export-keys", AccessPolicy.Operator(OperatorRole.Owner), new("createExportKey", "Create an export key")
+            {
+                Description = "The key expires after 24 hours, and can only list and download originals. It also "
+                    + "works while the tenant is suspended or pending deletion. Revoke it like any other key.",
+                Responses = [Response.Success(KeyJson.Default.NewKeyForm, StatusCodes.Status201Created)],
+                Problems = [ProblemKinds.ResourceNotFound],
+            }, CreateExportKeyAsync);
+
+    private async Task<ApiResponse> CreateExportKeyAsync(ApiRequest call) => ToResponse(
+        call, TenantRoute.Admin, await keys.CreateExportKeyAsync(call.Caller.Actor, call.Tenant, call.RequestAborted));
 
     private async Task<ApiResponse> ListAsync(ApiRequest call)
     {

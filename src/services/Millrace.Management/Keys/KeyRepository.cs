@@ -15,6 +15,7 @@ public sealed class KeyRepository
     private const int NameMax = 200;
     private const int IdLength = 16;
     private static readonly TimeSpan OverlapMax = TimeSpan.FromDays(90);
+    private static readonly TimeSpan ExportLifetime = TimeSpan.FromDays(1);
 
     private readonly ChangeLog _changes;
     private readonly DatabaseConnector _database;
@@ -29,6 +30,21 @@ public sealed class KeyRepository
     public Task<Result<NewKey, ManagementError>> CreateAsync(
         string actor, string tenant, KeyRequest request, CancellationToken cancellationToken) =>
         _changes.RunAsync<NewKey>(actor, change => CreateAsync(change, tenant, request), cancellationToken);
+
+    /// <summary>Creates an export key, in any state of the tenant and beyond its limit on keys.</summary>
+    /// <param name="actor">The caller's name for the audit log.</param>
+    /// <exception cref="ManagementStoreException">The database operation failed.</exception>
+    public Task<Result<NewKey, ManagementError>> CreateExportKeyAsync(
+        string actor, string tenant, CancellationToken cancellationToken) =>
+        _changes.RunAsync<NewKey>(
+            actor,
+            async change =>
+            {
+                if (!await change.Db.Tenants.AnyAsync(row => row.Id == tenant && !row.IsRemoved, cancellationToken))
+                    return ManagementError.NotFound("tenant");
+                return Add(change, tenant, new("Operator's export", KeyScopes.Export, change.Now + ExportLifetime));
+            },
+            cancellationToken);
 
     /// <summary>
     /// Creates a replacement key with the same name, scopes and expiration time, and schedules the old key to expire.
@@ -88,7 +104,7 @@ public sealed class KeyRepository
         if (row.State == TenantState.Deleted)
             return ManagementError.Conflict("The tenant is pending deletion. Restore it with :resume first.");
         var now = change.Now;
-        var live = await change.Db.Keys.CountAsync(
+        var live = await change.Db.Keys.Where(each => each.Scopes != KeyScopes.Export).CountAsync(
             each => each.Tenant == tenant && !each.IsRemoved && (each.ExpiresAt == null || each.ExpiresAt > now),
             change.CancellationToken);
         return live >= _options.KeysMax
@@ -116,6 +132,7 @@ public sealed class KeyRepository
         if (await FindAsync(change, tenant, key) is not { } old) return ManagementError.NotFound("API key");
         if (old.IsRemoved || old.ExpiresAt <= change.Now)
             return ManagementError.Conflict("A revoked or expired API key cannot be rotated.");
+        if (old.Scopes == KeyScopes.Export) return ManagementError.Conflict("An export key cannot be rotated.");
         var request = new KeyRequest(old.Name, old.Scopes, old.ExpiresAt);
         if (await CheckAsync(change, tenant, request) is { } refusal) return refusal;
         var end = change.Now + overlap;

@@ -27,7 +27,8 @@ internal sealed class TenantListEndpoint(TenantRepository tenants, ReportAccess 
                 Schemas.Query("host", "Filters by host name."),
                 Schemas.Query(
                     "sort", "id (the default), name, usage or cost. The last two start with the highest value of "
-                    + $"the current month, and allow at most {TenantRanking.TenantsMax} matching tenants."),
+                    + $"the current month, and allow at most {TenantRanking.TenantsMax} matching tenants. "
+                        + "Costs are grouped by currency."),
             ],
             Problems = ReportAccess.Failures,
         }, call => ReportAccess.GuardAsync(call, ListAsync));

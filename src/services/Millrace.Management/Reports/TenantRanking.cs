@@ -34,15 +34,22 @@ internal static class TenantRanking
             List<Amount> cost = [.. invoices.Select(invoice => new Amount(invoice.Currency, invoice.Total))];
             forms.Add(TenantForm.From(tenant) with { Month = new(counts.ByTenant.GetValueOrDefault(tenant.Id), cost) });
         });
+        var ranked = byCost ? OrderByCost(forms) : forms.OrderByDescending(form => form.Month!.Conversions);
         return
         [
-            .. forms.OrderByDescending(form => byCost ? GetCost(form.Month!) : form.Month!.Conversions)
-                .ThenBy(form => form.Name, StringComparer.OrdinalIgnoreCase)
+            .. ranked.ThenBy(form => form.Name, StringComparer.OrdinalIgnoreCase)
                 .ThenBy(form => form.Id, StringComparer.Ordinal),
         ];
     }
 
-    // No exchange rates are known, so only the numbers are compared.
-    private static decimal GetCost(TenantMonth month) =>
-        month.Cost.Sum(amount => decimal.Parse(amount.Total, CultureInfo.InvariantCulture));
+    // No exchange rates are known, so each currency has its own ranking. The tenants that owe nothing come last.
+    private static IOrderedEnumerable<TenantForm> OrderByCost(IEnumerable<TenantForm> forms) => forms
+        .OrderBy(form => FindCost(form) is null)
+        .ThenBy(form => FindCost(form)?.Currency, StringComparer.Ordinal)
+        .ThenByDescending(form => FindCost(form) is { } cost ? GetTotal(cost) : 0);
+
+    // After a change of plan, a tenant can have costs in several currencies.
+    private static Amount? FindCost(TenantForm form) => form.Month!.Cost.FirstOrDefault(cost => GetTotal(cost) > 0);
+
+    private static decimal GetTotal(Amount cost) => decimal.Parse(cost.Total, CultureInfo.InvariantCulture);
 }

@@ -85,6 +85,10 @@ internal static class ProblemKinds
     public static ProblemKind LimitReached { get; } = new(422, "too-many",
         "Resource limit reached", "Remove an item that you no longer need, then retry.");
 
+    public static ProblemKind BadIdempotencyKey { get; } = IdempotencyKey.Invalid;
+
+    public static ProblemKind IdempotencyMismatch { get; } = IdempotencyKey.Mismatch;
+
     public static ProblemKind MatchRequired { get; } = new(428, "match-required",
         "If-Match header required", "Fetch the resource and send its ETag in the If-Match header.");
 
@@ -114,11 +118,12 @@ internal static class ProblemKinds
     /// <summary>All problem kinds, ordered by status code.</summary>
     public static IReadOnlyList<ProblemKind> All { get; } =
     [
-        BadField, BadRequest, TokenMissing, TokenUnknown, KeyMissing, KeyUnknown, SecretUnknown, RoleMissing,
+        BadField, BadRequest, BadIdempotencyKey,
+        TokenMissing, TokenUnknown, KeyMissing, KeyUnknown, SecretUnknown, RoleMissing,
         ScopeMissing, ScopeEscalation, TenantSuspended, RegionMismatch, NotFound, ResourceNotFound, MethodNotAllowed,
         BodyTooSlow, NameTaken, NameAmbiguous, SigningPairMissing, BillingNotConfigured,
         InUse, InvalidState, PreconditionFailed, TooManyBytes, UriTooLong, UnsupportedMediaType, LimitReached,
-        MatchRequired, TooManyWrongKeys, TooManyPurges, TooManyReports,
+        IdempotencyMismatch, MatchRequired, TooManyWrongKeys, TooManyPurges, TooManyReports,
         HeadersTooLarge, InternalError, DatabaseUnavailable, BillingUnavailable,
     ];
 

@@ -13,6 +13,7 @@ internal static class ManagementErrors
         ManagementErrorCode.Limit => Problem.Create(ProblemKinds.LimitReached, refusal.Message),
         ManagementErrorCode.Outdated => Problem.Create(ProblemKinds.PreconditionFailed),
         ManagementErrorCode.Ambiguous => Problem.Create(ProblemKinds.NameAmbiguous, refusal.Message),
+        ManagementErrorCode.KeyReused => Problem.Create(IdempotencyKey.Mismatch, refusal.Message),
         _ => throw new ArgumentOutOfRangeException(nameof(refusal), refusal.Code, "Unknown error code."),
     };
 }

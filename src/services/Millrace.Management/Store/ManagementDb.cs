@@ -80,6 +80,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
             row.Property(each => each.Revision).IsConcurrencyToken();
             row.HasIndex(each => each.Revision);
             row.HasIndex(each => each.DeletedAt);
+            row.HasIndex(each => each.CreationKey).IsUnique();
         });
         model.Entity<HostRow>(row =>
         {

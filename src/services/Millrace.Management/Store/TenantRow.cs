@@ -23,6 +23,12 @@ internal sealed class TenantRow : IRevised
 
     public required DateTimeOffset CreatedAt { get; set; }
 
+    /// <summary>The hash of the idempotency key with which the tenant was created, if there was one.</summary>
+    public string? CreationKey { get; set; }
+
+    /// <summary>The hash of the request that had <see cref="CreationKey"/>.</summary>
+    public string? CreationRequest { get; set; }
+
     /// <summary>
     /// Whether the tenant was suspended at the time of deletion. If so, restoring the tenant returns it to the
     /// suspended state.

@@ -17,7 +17,29 @@ internal static class ExtrasAuditText
         $"pictures {Format(extras.Pictures)}",
         $"dialects {string.Join(", ", (extras.Dialects ?? []).Select(Format))}",
         $"endpoints {string.Join(' ', extras.Endpoints.Select(Format))}")
+        + string.Concat(extras.Endpoints.Select(FormatEvents))
         + string.Concat((extras.Budgets ?? []).Select(Format));
+
+    /// <summary>Describes the new settings, and names the secrets that have changed.</summary>
+    public static string FormatChange(TenantExtras before, TenantExtras after)
+    {
+        var rotated =
+            from old in before.Endpoints
+            join endpoint in after.Endpoints on old.Name equals endpoint.Name
+            where !old.Secrets.SequenceEqual(endpoint.Secrets)
+            select $"; secret of endpoint {endpoint.Name} rotated";
+        var replaced =
+            from old in before.SigningPairs
+            join pair in after.SigningPairs on old.Id equals pair.Id
+            where old != pair
+            select $"; secret of signing pair {pair.Id} replaced";
+        var text = Format(after) + string.Concat(rotated.Concat(replaced));
+        var isHidden = before != after && text == Format(before);
+        return isHidden ? text + "; secret of a setting or URL changed" : text;
+    }
+
+    private static string FormatEvents(TenantEndpoint endpoint) =>
+        $"; events of {endpoint.Name} {string.Join(", ", endpoint.Types.DefaultIfEmpty("all jobs"))}";
 
     private static string Format(AllowedSource source) =>
         $"{source.Scheme}://{(source.HostSuffix is ['.', ..] ? "*" : "")}{source.HostSuffix}"

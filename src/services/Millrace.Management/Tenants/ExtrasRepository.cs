@@ -93,7 +93,9 @@ public sealed class ExtrasRepository
     internal void Store(Change change, TenantRow row, TenantExtras before, TenantExtras after)
     {
         row.Extras = _sealing.Encrypt(Serialize(after), row.Id);
-        change.Audit(ChangeAction, $"tenant/{row.Id}", ExtrasAuditText.Format(before), ExtrasAuditText.Format(after));
+        change.Audit(
+            ChangeAction, $"tenant/{row.Id}", ExtrasAuditText.Format(before),
+            ExtrasAuditText.FormatChange(before, after));
     }
 
     private static byte[] Serialize(TenantExtras extras) =>

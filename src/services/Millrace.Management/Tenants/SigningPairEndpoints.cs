@@ -10,7 +10,7 @@ namespace Millrace.Management.Tenants;
 /// The endpoints for a tenant's URL signing pairs. Pairs can be generated or imported, and several can be active at the
 /// same time. Generated secrets are returned only once.
 /// </summary>
-internal sealed class SigningPairEndpoints(ExtrasRepository extras)
+internal sealed class SigningPairEndpoints(ExtrasRepository extras, TimeProvider time)
 {
     private const int SecretBytes = 32;
     private const int IdBytes = 5;
@@ -49,44 +49,56 @@ internal sealed class SigningPairEndpoints(ExtrasRepository extras)
         if (!page.IsSuccess) return page.Error;
         var found = await extras.FindAsync(call.Tenant, call.RequestAborted);
         if (!found.IsSuccess) return ManagementErrors.ToProblem(found.Error);
-        PairForm[] pairs = [.. found.Value.SigningPairs.Select(pair => new PairForm { Id = pair.Id })];
+        PairForm[] pairs = [.. found.Value.SigningPairs.Select(ToForm)];
         return ApiResponse.Json(Pages.Create(page.Value, pairs, pair => pair.Id), TenantJson.Default.PagePairForm);
     }
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantRoute at)
     {
-        var pair = new UrlSigningPair(
-            "pair-" + GenerateRandomHex(IdBytes), GenerateRandomHex(SecretBytes), GenerateRandomHex(SecretBytes));
-        var outcome = await SetAsync(call, pair.Id, pair);
-        return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.Json(
-            new NewPairForm { Id = pair.Id, Key = pair.Key, Salt = pair.Salt }, TenantJson.Default.NewPairForm,
+        var stored = await PutAsync(
+            call, "pair-" + GenerateRandomHex(IdBytes), GenerateRandomHex(SecretBytes), GenerateRandomHex(SecretBytes));
+        if (stored.Value is not { } pair) return ManagementErrors.ToProblem(stored.Error!);
+        return ApiResponse.Json(
+            new NewPairForm { Id = pair.Id, CreatedAt = pair.CreatedAt, Key = pair.Key, Salt = pair.Salt },
+            TenantJson.Default.NewPairForm,
             status: StatusCodes.Status201Created, location: at.GetPath(call.Tenant, "/signing-pairs/" + pair.Id));
     }
 
     private async Task<ApiResponse> PutAsync(ApiRequest call, PairBody body)
     {
-        var id = call.GetRouteValue("pair");
-        var outcome = await SetAsync(call, id, new UrlSigningPair(id, body.Key, body.Salt));
-        return outcome.Error is { } refusal
-            ? ManagementErrors.ToProblem(refusal)
-            : ApiResponse.Json(new PairForm { Id = id }, TenantJson.Default.PairForm);
+        var stored = await PutAsync(call, call.GetRouteValue("pair"), body.Key, body.Salt);
+        return stored.IsSuccess
+            ? ApiResponse.Json(ToForm(stored.Value), TenantJson.Default.PairForm)
+            : ManagementErrors.ToProblem(stored.Error);
     }
 
     private async Task<ApiResponse> DeleteAsync(ApiRequest call)
     {
-        var outcome = await SetAsync(call, call.GetRouteValue("pair"), null);
+        var id = call.GetRouteValue("pair");
+        var outcome = await UpdateAsync(call, pairs => pairs.Where(each => each.Id != id));
         return outcome.Error is { } refusal ? ManagementErrors.ToProblem(refusal) : ApiResponse.NoContent;
     }
 
-    private Task<Result<TenantView, ManagementError>> SetAsync(
-        ApiRequest call, string id, UrlSigningPair? pair) => extras.UpdateAsync(
-        call.Caller.Actor, call.Tenant,
-        before =>
+    // A pair that is imported again keeps its date.
+    private async Task<Result<UrlSigningPair, ManagementError>> PutAsync(
+        ApiRequest call, string id, string key, string salt)
+    {
+        var created = new UrlSigningPair(id, key, salt) { CreatedAt = time.GetUtcNow() };
+        var stored = created;
+        var outcome = await UpdateAsync(call, pairs =>
         {
-            var pairs = before.SigningPairs.Where(each => each.Id != id);
-            return before with { SigningPairs = pair is null ? [.. pairs] : [.. pairs, pair] };
-        },
-        null, call.RequestAborted);
+            stored = pairs.FirstOrDefault(each => (each.Id, each.Key, each.Salt) == (id, key, salt), created);
+            return pairs.Where(each => each.Id != id).Append(stored);
+        });
+        return outcome.IsSuccess ? stored : outcome.Error;
+    }
+
+    private Task<Result<TenantView, ManagementError>> UpdateAsync(
+        ApiRequest call, Func<IReadOnlyList<UrlSigningPair>, IEnumerable<UrlSigningPair>> edit) => extras.UpdateAsync(
+            call.Caller.Actor, call.Tenant, before => before with { SigningPairs = [.. edit(before.SigningPairs)] },
+            null, call.RequestAborted);
+
+    private static PairForm ToForm(UrlSigningPair pair) => new() { Id = pair.Id, CreatedAt = pair.CreatedAt };
 
     private static string GenerateRandomHex(int bytes) =>
         Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(bytes));

@@ -6,6 +6,7 @@ using Millrace.Management.Plans;
 using Millrace.Management.Responses;
 using Millrace.Management.Routes;
 using Millrace.Management.Store;
+using Millrace.Web.OpenApi;
 
 namespace Millrace.Management.Tenants;
 
@@ -25,7 +26,12 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
         map.Post<TenantBody>("", Operator, new("createTenant", "Create a tenant")
         {
             Responses = [Response.Success(TenantJson.Default.TenantForm, StatusCodes.Status201Created)],
-            Problems = [ProblemKinds.InvalidState],
+            Parameters =
+            [
+                Schemas.Header(IdempotencyKey.Name, "A unique value, such as your ID of the customer. Until the "
+                    + "tenant is erased, a request with the same value and body returns it instead of a new one."),
+            ],
+            Problems = [IdempotencyKey.Invalid, ProblemKinds.InvalidState, IdempotencyKey.Mismatch],
         }, CreateAsync);
         map.Get("/{tenant}", Viewer, new("getTenant", "Get a tenant")
         {
@@ -88,7 +94,14 @@ internal sealed class TenantEndpoints(TenantRepository tenants, PlanRepository p
 
     private async Task<ApiResponse> CreateAsync(ApiRequest call, TenantBody body)
     {
-        var tenant = new NewTenant(body.Name, body.Plan) { Regions = body.Regions ?? [], Id = body.Id };
+        var key = IdempotencyKey.Read(call.Http);
+        if (!key.IsSuccess) return key.Error;
+        var tenant = new NewTenant(body.Name, body.Plan)
+        {
+            Regions = body.Regions ?? [],
+            Id = body.Id,
+            IdempotencyKey = key.Value.Text,
+        };
         var outcome = await tenants.CreateAsync(call.Caller.Actor, tenant, call.RequestAborted);
         return !outcome.IsSuccess ? ManagementErrors.ToProblem(outcome.Error) : ApiResponse.Json(
             TenantForm.From(outcome.Value), TenantJson.Default.TenantForm, VersionTag.Format(outcome.Value.Revision),

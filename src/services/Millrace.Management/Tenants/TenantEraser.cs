@@ -79,6 +79,7 @@ internal sealed class TenantEraser(ChangeLog changes, DatabaseConnector database
     private static async Task EraseAsync(Change change, TenantRow row, string action)
     {
         (row.Name, row.Overrides, row.Extras, row.IsRemoved) = ("", null, null, true);
+        (row.CreationKey, row.CreationRequest) = (null, null);
         change.Db.Hosts.RemoveRange(
             await change.Db.Hosts.Where(host => host.Tenant == row.Id).ToListAsync(change.CancellationToken));
         foreach (var key in await change.Db.Keys

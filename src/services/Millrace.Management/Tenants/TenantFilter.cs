@@ -67,11 +67,22 @@ public sealed record TenantFilter
         // Without this condition, a search for "t" would match every ID.
         var isId = text.StartsWith(IdPrefix, StringComparison.Ordinal);
         var start = EscapeLike(text) + "%";
-        var glob = "*" + string.Concat(text.EnumerateRunes().Select(ToGlob)) + "*";
-        var pattern = string.Concat(text.EnumerateRunes().Select(ToPattern));
-        return isSqlite
-            ? rows.Where(row => EF.Functions.Glob(row.Name, glob) || (isId && EF.Functions.Like(row.Id, start, "\\")))
-            : rows.Where(row => Regex.IsMatch(row.Name, pattern) || (isId && EF.Functions.Like(row.Id, start, "\\")));
+        var letters = OriginalPath.RemoveAccents(text).EnumerateRunes();
+        var glob = "*" + string.Concat(letters.Select(ToGlob)) + "*";
+        var pattern = string.Concat(letters.Select(ToPattern));
+
+        // A set cannot match the letters whose plain spelling has two.
+        var spelled = rows.Select(row => new
+        {
+            Row = row,
+            HasId = isId && EF.Functions.Like(row.Id, start, "\\"),
+            Name = row.Name.Replace("ß", "ss").Replace("ẞ", "ss").Replace("æ", "ae").Replace("Æ", "ae")
+                .Replace("œ", "oe").Replace("Œ", "oe").Replace("þ", "th").Replace("Þ", "th"),
+        });
+        var matches = isSqlite
+            ? spelled.Where(each => EF.Functions.Glob(each.Name, glob) || each.HasId)
+            : spelled.Where(each => Regex.IsMatch(each.Name, pattern) || each.HasId);
+        return matches.Select(each => each.Row);
     }
 
     private static string ToGlob(Rune rune)

@@ -42,14 +42,11 @@ public sealed class TenantRepository
         _changes.RunAsync<IReadOnlyList<TenantView>>(
             actor, change => CreateAsync(change, tenants), cancellationToken);
 
-    /// <summary>Creates a tenant.</summary>
+    /// <summary>Creates a tenant, or returns the one that its idempotency key has created.</summary>
     /// <exception cref="ManagementStoreException">The database operation failed.</exception>
-    public async Task<Result<TenantView, ManagementError>> CreateAsync(
-        string actor, NewTenant tenant, CancellationToken cancellationToken)
-    {
-        var outcome = await CreateAsync(actor, [tenant], cancellationToken);
-        return outcome.IsSuccess ? outcome.Value[0] : outcome.Error;
-    }
+    public Task<Result<TenantView, ManagementError>> CreateAsync(
+        string actor, NewTenant tenant, CancellationToken cancellationToken) =>
+        _changes.RunAsync<TenantView>(actor, change => CreateOnceAsync(change, tenant), cancellationToken);
 
     /// <summary>Updates a tenant's name, plan, limit overrides or allowed regions.</summary>
     /// <param name="actor">The caller's name for the audit log.</param>
@@ -144,6 +141,13 @@ public sealed class TenantRepository
 
     private static string NewId() => TenantFilter.IdPrefix + RandomNumberGenerator.GetString(IdAlphabet, IdLength);
 
+    private static async Task<Result<TenantView, ManagementError>> CreateOnceAsync(Change change, NewTenant tenant)
+    {
+        if (await TenantCreation.FindAsync(change, tenant) is { } earlier) return earlier;
+        var outcome = await CreateAsync(change, [tenant]);
+        return outcome.IsSuccess ? outcome.Value[0] : outcome.Error;
+    }
+
     private static async Task<Result<IReadOnlyList<TenantView>, ManagementError>> CreateAsync(
         Change change, IReadOnlyList<NewTenant> tenants)
     {
@@ -165,6 +169,7 @@ public sealed class TenantRepository
                 Plan = tenant.Plan,
                 CreatedAt = change.Now,
             });
+            TenantCreation.Mark(rows[^1], tenant);
             if (await AllowedRegions.SetAsync(change, rows[^1], tenant.Regions) is { } unknown) return unknown;
         }
         foreach (var row in rows) Add(change, row);

@@ -13,6 +13,9 @@ public sealed record NewTenant(string Name, string Plan)
 
     /// <summary>The ID that the tenant had in a lost database, or null to generate one.</summary>
     public string? Id { get; init; }
+
+    /// <summary>A value with which a repeated request returns the first one's tenant, or null.</summary>
+    public string? IdempotencyKey { get; init; }
 }
 
 /// <summary>The stored properties of a tenant.</summary>

@@ -92,7 +92,8 @@ internal sealed class WebhookConfigEndpoints(ExtrasRepository extras)
                 var edited = edit(before.Endpoints.FirstOrDefault(each => each.Name == name));
                 if (!edited.IsSuccess) return edited.Error;
                 made = edited.Value;
-                return before with { Endpoints = [.. before.Endpoints.Where(each => each.Name != name), made] };
+                var endpoints = before.Endpoints.Select(each => each.Name == name ? made : each);
+                return before with { Endpoints = [.. endpoints.Union([made])] };
             },
             null, call.RequestAborted);
         if (outcome.Error is { } refusal) return ManagementErrors.ToProblem(refusal);

@@ -110,7 +110,7 @@ internal sealed partial class DeliveryHandler(
             await FailOrDeferAsync(pending, cancellationToken);
             return;
         }
-        if (!IsWanted(pending.Delivery, endpoint))
+        if (!endpoint.Accepts(pending.Delivery))
         {
             // No delivery is stored, so an edge would otherwise consider the webhook lost.
             await jobs.MarkClosedAsync(pending.Delivery.Tenant, pending.Delivery.Id, cancellationToken);
@@ -120,9 +120,6 @@ internal sealed partial class DeliveryHandler(
         if (!pending.IsReplay && await TrySkipAsync(pending, endpoint, cancellationToken)) return;
         await SendAsync(pending, endpoint, cancellationToken);
     }
-
-    private static bool IsWanted(WebhookDelivery delivery, WebhookEndpoint endpoint) =>
-        delivery.IsOriginalEvent || endpoint.Events.Any(each => each.ToTypeName() == delivery.Type);
 
     // A new endpoint might have reached the edge but not yet this process. Retry later, unless the tenant data is
     // recent enough to be sure that the endpoint is invalid.

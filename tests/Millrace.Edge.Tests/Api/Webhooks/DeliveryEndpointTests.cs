@@ -44,7 +44,9 @@ public sealed class DeliveryEndpointTests
     public async Task Replay_SchedulesImmediateAttempt()
     {
         await using var server = await JobServer.StartAsync();
-        var delivery = await StoreAsync(server, "open", 1);
+        var job = await (await server.SubmitAsync("?webhook=here")).JsonAsync();
+        var delivery = await StoreAsync(server, "open", 1) with { Id = job.GetProperty("id").GetGuid() };
+        await new WebhookObjects(server.Store).PutAsync(delivery, Cancel);
 
         var answer = await server.SendAsync(HttpMethod.Post, $"{Path}/{delivery.Id}:replay");
 
@@ -55,6 +57,22 @@ public sealed class DeliveryEndpointTests
             due = await objects.GetDueAsync(head.Key, TestContext.Current.CancellationToken);
         Assert.Equal(("open", delivery.Id, true), (due?.Tenant, due?.Job, due?.IsReplay));
         Assert.True(due!.At <= server.Parts.Time.GetUtcNow());
+    }
+
+    [Theory]
+    [InlineData("here", "job.failed", null)]
+    [InlineData("here", "budget.warning", "{}")]
+    [InlineData("deleted", "job.failed", "{}")]
+    public async Task Replay_ThatASenderWouldDrop_Returns409(string endpoint, string type, string? body)
+    {
+        await using var server = await JobServer.StartAsync();
+        var delivery = await StoreAsync(server, "open", 1) with { Endpoint = endpoint, Type = type, Body = body };
+        await new WebhookObjects(server.Store).PutAsync(delivery, Cancel);
+
+        var answer = await server.SendAsync(HttpMethod.Post, $"{Path}/{delivery.Id}:replay");
+
+        await answer.ProblemAsync(409, "not-replayable");
+        Assert.Empty(await server.Store.ListAsync(WebhookKeys.Due, null, Cancel).ToListAsync(Cancel));
     }
 
     [Theory]

@@ -192,6 +192,27 @@ public sealed class TenantIsolationTests
     }
 
     [Fact]
+    public async Task Call_WithAnExportKey_OnlyListsAndDownloadsItsTenantsOriginals()
+    {
+        await using var server = await KeyServer.StartAsync();
+        await FillAsync(server);
+
+        foreach (var call in Calls)
+        {
+            using var answer = await SendAsync(server, call, KeyServer.ExportOfDeleted);
+
+            var expected = call switch
+            {
+                { Verb: "GET" or "HEAD", Route: "/v1/originals" } => HttpStatusCode.OK,
+                { Verb: "GET" or "HEAD", Route: AnyOriginal } => HttpStatusCode.NotFound,
+                _ => HttpStatusCode.Forbidden,
+            };
+            Assert.Equal((call, expected), (call, answer.StatusCode));
+            await AssertNoLeakAsync(server, answer);
+        }
+    }
+
+    [Fact]
     public async Task Convert_WithPreferRespondAsync_AlsoRequiresJobsScope()
     {
         await using var server = await KeyServer.StartAsync();

@@ -6,6 +6,7 @@ using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Http.Problems;
+using Millrace.Outbound;
 
 namespace Millrace.Edge.Api.Webhooks;
 
@@ -15,7 +16,8 @@ namespace Millrace.Edge.Api.Webhooks;
 /// reported as not found.
 /// </summary>
 internal sealed partial class DeliveryEndpoint(
-    IObjectStore store, WebhookObjects objects, TimeProvider time, ILogger<DeliveryEndpoint> log)
+    IObjectStore store, WebhookObjects objects, JobRepository jobs, WebhookDestinations destinations,
+    TimeProvider time, ILogger<DeliveryEndpoint> log)
 {
     /// <summary>The path of the deliveries collection.</summary>
     public const string Path = "/v1/webhooks/deliveries";
@@ -42,7 +44,7 @@ internal sealed partial class DeliveryEndpoint(
         return found.IsSuccess ? ApiResponse.Json(DeliveryDto.From(found.Value)) : found.Error;
     }
 
-    /// <summary>Schedules a message to be sent again, regardless of its current state.</summary>
+    /// <summary>Schedules a message to be sent again, in any state, if it still has a receiver.</summary>
     public async Task<ApiResponse> ReplayAsync(ApiRequest call)
     {
         var target = call.GetRouteValue("id");
@@ -50,11 +52,25 @@ internal sealed partial class DeliveryEndpoint(
         var found = await FindAsync(call, target[..^Replay.Length]);
         if (!found.IsSuccess) return found.Error;
         var delivery = found.Value;
+        if (await FindObstacleAsync(delivery, call.RequestAborted) is { } obstacle)
+            return Problem.Create(ProblemKinds.NotReplayable, obstacle);
         var due = new WebhookDue(
             delivery.Tenant, delivery.Id, TruncateToMilliseconds(time.GetUtcNow()), IsReplay: true);
         await objects.PutAsync(due, call.RequestAborted);
         LogReplay(delivery.Id);
         return ApiResponse.Json(DeliveryDto.From(delivery), StatusCodes.Status202Accepted);
+    }
+
+    // Returns the reason for which a sender would drop the message, or null.
+    private async Task<string?> FindObstacleAsync(WebhookDelivery delivery, CancellationToken cancellationToken)
+    {
+        var webhook = delivery.Body is null
+            ? (await jobs.GetRecordAsync(delivery.Tenant, delivery.Id, cancellationToken))?.Webhook
+            : delivery.Endpoint;
+        if (webhook is null) return "The job's data has been deleted.";
+        var (endpoint, _, refusal) = destinations.Find(delivery.Tenant, webhook);
+        if (endpoint is null) return refusal;
+        return endpoint.Accepts(delivery) ? null : $"The endpoint '{endpoint.Name}' does not get {delivery.Type}.";
     }
 
     private async Task<DeliveryPage> ReadAsync(

@@ -53,7 +53,8 @@ public static class WebhooksComposition
         }, deliveries.ListAsync);
         api.Map("GET HEAD", one, ForOne("getDelivery", "Get a delivery and its attempts", 200), deliveries.GetAsync);
         var replay = ForOne("replayDelivery", "Resend a message with the same webhook-id", 202);
-        api.Map("POST", one, replay with { Path = one + ":replay" }, deliveries.ReplayAsync);
+        replay = replay with { Path = one + ":replay", Problems = [.. replay.Problems, ProblemKinds.NotReplayable] };
+        api.Map("POST", one, replay, deliveries.ReplayAsync);
         api.Map("GET HEAD", DisabledEndpoints.Path, new(
             "listDisabledEndpoints", "List the endpoints that get no messages until a replay succeeds",
             new Response(200, "The disabled endpoints.", typeof(DisabledEndpointsDto)))

@@ -29,7 +29,7 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
     {
         var began = time.GetTimestamp();
         var reading = await source.ReadAsync(context);
-        var problem = reading.Error ?? CheckResidency(reading.Value, required) ?? Check(reading.Value, required.Scope);
+        var problem = reading.Error ?? CheckResidency(reading.Value, required) ?? Check(reading.Value, required);
         if (problem is not null)
         {
             await ProblemWriter.WriteAsync(context, problem);
@@ -44,6 +44,9 @@ internal sealed class CallerGate(ICallerSource source, IRegionDirectory regions,
         if (required.AllowsExcludedRegion) return null;
         return regions.CheckResidency(caller) is { } problem ? problem with { ClosesConnection = true } : null;
     }
+
+    private static Problem? Check(Caller caller, RequiredScope required) =>
+        required.AllowsExportKey && caller.Scopes == KeyScopes.Export ? null : Check(caller, required.Scope);
 
     private static Problem? Check(Caller caller, KeyScopes scopes)
     {
@@ -69,7 +72,8 @@ internal sealed record AuthenticatedCaller(Caller Caller, TimeSpan Took)
 }
 
 /// <summary>Endpoint metadata that specifies the scopes of which callers must have one.</summary>
-internal sealed record RequiredScope(KeyScopes Scope, bool AllowsExcludedRegion = false) : IAccessPolicy;
+internal sealed record RequiredScope(KeyScopes Scope, bool AllowsExcludedRegion = false, bool AllowsExportKey = false)
+    : IAccessPolicy;
 
 /// <summary>Extension methods for declaring the scope that an endpoint requires.</summary>
 internal static class RequiredScopes
@@ -85,4 +89,9 @@ internal static class RequiredScopes
     public static TBuilder RequiresInAnyRegion<TBuilder>(this TBuilder route, KeyScopes scope)
         where TBuilder : IEndpointConventionBuilder =>
         route.WithMetadata(new RequiredScope(scope, AllowsExcludedRegion: true));
+
+    /// <summary>Like <see cref="RequiresInAnyRegion"/>, but an export key is accepted too.</summary>
+    public static TBuilder RequiresOrExportKey<TBuilder>(this TBuilder route, KeyScopes scope)
+        where TBuilder : IEndpointConventionBuilder =>
+        route.WithMetadata(new RequiredScope(scope, AllowsExcludedRegion: true, AllowsExportKey: true));
 }

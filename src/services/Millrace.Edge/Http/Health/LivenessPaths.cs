@@ -12,7 +12,7 @@ internal static class LivenessPaths
         return
         [
             .. paths.SelectMany(path => new[] { path, prefix + path })
-                .Except(["/health/live", "/health/ready"], StringComparer.OrdinalIgnoreCase)
+                .Except(["/health/live", "/health/ready", HostCheck.Path], StringComparer.OrdinalIgnoreCase)
                 .Select(path => path.Replace("{", "{{", StringComparison.Ordinal)
                     .Replace("}", "}}", StringComparison.Ordinal)),
         ];

@@ -38,9 +38,7 @@ public static class ProblemKinds
         "The job definition is invalid",
         "Correct the field. The response's 'allowed' field lists the valid values.");
 
-    public static ProblemKind BadIdempotencyKey { get; } = new(400, "bad-idempotency-key",
-        "The idempotency key is invalid",
-        "Send 1 to 255 printable ASCII characters, for example Idempotency-Key: 8f14e45f.");
+    public static ProblemKind BadIdempotencyKey { get; } = IdempotencyKey.Invalid;
 
     public static ProblemKind KeyMissing { get; } = new(401, "key-missing",
         "The API key is missing", "Send your API key in the Authorization header, as in Authorization: Bearer mr_KEY.");
@@ -60,7 +58,7 @@ public static class ProblemKinds
         "The tenant is suspended", "Contact the service operator. The tenant's data has not been deleted.");
 
     public static ProblemKind BudgetExceeded { get; } = new(403, "budget-exceeded",
-        "The monthly budget is used up", "Raise the budget, or wait for the next month. Cached images still work.");
+        "The monthly budget is used up", "Cached images still work, and conversions resume next month.");
 
     public static ProblemKind RegionNotAllowed { get; } = new(403, "region-not-allowed",
         "The tenant is restricted to other regions", "Send the request to one of the tenant's regions.");
@@ -109,6 +107,9 @@ public static class ProblemKinds
     public static ProblemKind JobBegun { get; } = new(409, "job-begun",
         "The job has already started and cannot be cancelled", "Download the results, or let them expire.");
 
+    public static ProblemKind NotReplayable { get; } = new(409, "not-replayable",
+        "The message cannot be sent again", "Nothing was sent.");
+
     public static ProblemKind JobNotFinished { get; } = new(409, "job-not-finished",
         "The job has not finished", "Retry after the delay in the Retry-After header.");
 
@@ -145,8 +146,7 @@ public static class ProblemKinds
         "The requested byte range is outside the result",
         "Request a range within the length given in the Content-Range header.");
 
-    public static ProblemKind IdempotencyMismatch { get; } = new(422, "idempotency-mismatch",
-        "The idempotency key was already used for a different request", "Use a new key for every new request.");
+    public static ProblemKind IdempotencyMismatch { get; } = IdempotencyKey.Mismatch;
 
     /// <summary>The stored source image of a job was deleted or modified.</summary>
     public static ProblemKind SourceGone { get; } = new(422, "source-gone",
@@ -302,7 +302,7 @@ public static class ProblemKinds
     public static IReadOnlyList<ProblemKind> JobProblems { get; } =
     [
         BadJob, BadIdempotencyKey, SourceRefused, JobNotFound, DeliveryNotFound, ResultNotFound, SourceNotFound,
-        JobBegun, JobNotFinished, JobsOpenLimited, JobInOtherRegion,
+        JobBegun, NotReplayable, JobNotFinished, JobsOpenLimited, JobInOtherRegion,
         JobCancelled, IdempotencyPending, JobExpired, LengthRequired, RangeNotSatisfiable, IdempotencyMismatch,
         SourceGone, NotWorkedOn, StoreUnavailable, StoreFull, SourceFailed, SourceTimedOut,
         .. OriginalProblems.All,
@@ -315,7 +315,7 @@ public static class ProblemKinds
         LaneNotAllowed, RegionNotAllowed, OriginNotAllowed, BudgetExceeded,
         BadIdempotencyKey, KeyMissing, KeyUnknown, ScopeMissing, TenantSuspended, SourceRefused, NotFound,
         JobNotFound, DeliveryNotFound, ResultNotFound, SourceNotFound,
-        MethodNotAllowed,
+        MethodNotAllowed, NotReplayable,
         BodyTooSlow, JobBegun, JobNotFinished, JobCancelled, IdempotencyPending, JobExpired, LengthRequired,
         TooManyBytes, UriTooLong, UnsupportedMediaType, UnsupportedFormat, RangeNotSatisfiable, IdempotencyMismatch,
         SourceGone, TooManyPixels, TooManyFrames, TooManyScans, OutputTooLarge, Damaged, TransformImpossible,

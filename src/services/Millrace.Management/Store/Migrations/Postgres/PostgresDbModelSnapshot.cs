@@ -15,7 +15,7 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
     // If you encounter a merge conflict in the line below, it means you need to
     // discard one of the migration branches and recreate its migrations on top of
     // the other branch. See https://aka.ms/efcore-docs-migrations-conflicts for more info.
-    public override string LastMigrationId => "20270108122857_StoreIdentities";
+    public override string LastMigrationId => "20270108155244_TenantCreationKeys";
 
     protected override void BuildModel(ModelBuilder modelBuilder)
     {
@@ -468,6 +468,12 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
                 b.Property<long>("CreatedAt")
                     .HasColumnType("bigint");
 
+                b.Property<string>("CreationKey")
+                    .HasColumnType("text");
+
+                b.Property<string>("CreationRequest")
+                    .HasColumnType("text");
+
                 b.Property<long?>("DeletedAt")
                     .HasColumnType("bigint");
 
@@ -504,6 +510,9 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
                     .HasColumnType("boolean");
 
                 b.HasKey("Id");
+
+                b.HasIndex("CreationKey")
+                    .IsUnique();
 
                 b.HasIndex("DeletedAt");
 

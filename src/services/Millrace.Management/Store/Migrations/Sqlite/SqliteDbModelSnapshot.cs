@@ -14,7 +14,7 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
     // If you encounter a merge conflict in the line below, it means you need to
     // discard one of the migration branches and recreate its migrations on top of
     // the other branch. See https://aka.ms/efcore-docs-migrations-conflicts for more info.
-    public override string LastMigrationId => "20270108122847_StoreIdentities";
+    public override string LastMigrationId => "20270108155235_TenantCreationKeys";
 
     protected override void BuildModel(ModelBuilder modelBuilder)
     {
@@ -463,6 +463,12 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
                 b.Property<long>("CreatedAt")
                     .HasColumnType("INTEGER");
 
+                b.Property<string>("CreationKey")
+                    .HasColumnType("TEXT");
+
+                b.Property<string>("CreationRequest")
+                    .HasColumnType("TEXT");
+
                 b.Property<long?>("DeletedAt")
                     .HasColumnType("INTEGER");
 
@@ -499,6 +505,9 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
                     .HasColumnType("INTEGER");
 
                 b.HasKey("Id");
+
+                b.HasIndex("CreationKey")
+                    .IsUnique();
 
                 b.HasIndex("DeletedAt");
 
