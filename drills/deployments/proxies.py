@@ -49,7 +49,8 @@ def caddy(runtime: Runtime, caddyfile: str, key: str) -> Iterator[Api]:
     edges = {edge: runtime.addresses[edge] for edge in ("edge-1", "edge-2")}
     for old, new in {"images.example.com": f"localhost:{PORT}", "/etc/ssl/millrace": ".", **edges}.items():
         caddyfile = caddyfile.replace(old, new)
-    (directory / "Caddyfile").write_text("{\nadmin off\nauto_https off\nocsp_stapling off\n}\n" + caddyfile)
+    options = f"admin off\nauto_https off\nocsp_stapling off\nlocal_certs\nskip_install_trust\nhttps_port {PORT}\n"
+    (directory / "Caddyfile").write_text(caddyfile.replace("\ton_demand_tls", options + "\ton_demand_tls"))
     with serve(runtime, directory, "caddy", "run"):
         yield Api(f"127.0.0.1:{PORT}", key, ssl.create_default_context(cafile=directory / "proxy.pem"))
 

@@ -13,11 +13,12 @@ internal sealed class ProxyProcess : IAsyncDisposable
     private ServerProcess? _process;
 
     /// <param name="upstream">The host and port to which the proxy connects.</param>
-    public ProxyProcess(ProxySample sample, string upstream, GeneratedRegion? region = null)
+    /// <param name="second">Those of the second edge, if they differ.</param>
+    public ProxyProcess(ProxySample sample, string upstream, GeneratedRegion? region = null, string? second = null)
     {
         var port = FreePort.TakeRange(2);
         _sample = sample;
-        _installer = new SampleInstaller(_folder, port, port + 1, upstream) { Region = region };
+        _installer = new(_folder, port, port + 1, upstream) { Region = region, SecondUpstream = second ?? upstream };
         var scheme = sample is ProxySample.CachingNginx or ProxySample.CachingVarnish ? "http" : "https";
         Address = new Uri($"{scheme}://127.0.0.1:{port}");
     }

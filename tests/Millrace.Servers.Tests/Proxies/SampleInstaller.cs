@@ -10,9 +10,9 @@ internal sealed record GeneratedRegion(string Directory, string Management);
 
 /// <summary>Installs a sample in a temporary directory, changing only its addresses and file paths.</summary>
 /// <param name="port">The public port.</param>
-/// <param name="purgePort">The port on which Varnish accepts purges.</param>
+/// <param name="privatePort">The port on which Varnish accepts purges, and Caddy checks host names.</param>
 /// <param name="upstream">The host and port of the service.</param>
-internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int purgePort, string upstream)
+internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int privatePort, string upstream)
 {
     public const string Host = "images.example.com";
     private const string Guide = "guides/cdn.md";
@@ -24,6 +24,9 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
 
     /// <summary>The region whose configuration is used instead of the packaged one, if any.</summary>
     public GeneratedRegion? Region { get; init; }
+
+    /// <summary>The host and port of the second edge.</summary>
+    public string SecondUpstream { get => field ?? upstream; init; }
 
     /// <summary>Writes the configuration, and returns the command line that runs the proxy.</summary>
     public string[] Install(ProxySample sample) => sample switch
@@ -39,7 +42,7 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
     /// <summary>Returns the documented shell command that purges the path in the variable <c>path</c>.</summary>
     public string PurgeCommand(ProxySample sample) => sample is ProxySample.CachingNginx
         ? Replace(Command(NginxCache), (NginxCache, folder["cache"]))
-        : Replace(Command("PURGE"), (VarnishPurgeAddress, $"127.0.0.1:{purgePort}"));
+        : Replace(Command("PURGE"), (VarnishPurgeAddress, $"127.0.0.1:{privatePort}"));
 
     private static string Command(string word) =>
         Documents.Blocks(Guide, "sh").Single(block => block.Contains(word, StringComparison.Ordinal));
@@ -68,7 +71,7 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
         Write($"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", "proxy-with-key.pem");
         return Replace(
             ReadPackaged(name),
-            [("/etc/ssl/millrace", folder.Path), ("edge-1:8080", upstream), ("edge-2:8080", upstream),
+            [("/etc/ssl/millrace", folder.Path), ("edge-1:8080", upstream), ("edge-2:8080", SecondUpstream),
                 .. replacements]);
     }
 
@@ -106,20 +109,21 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
         return ["/usr/sbin/nginx", "-p", folder.Path, "-e", "stderr", "-c", file];
     }
 
-    // The global options keep Caddy from opening other ports and from contacting a certificate authority.
+    // The global options keep Caddy from opening other ports, and make it use only its internal authority.
     private string[] Caddy()
     {
-        var file = Write($$"""
-            {
-                admin off
-                auto_https off
-                ocsp_stapling off
-                default_bind 127.0.0.1
-                https_port {{port}}
-                default_sni {{Host}}
-            }
-            {{Packaged("Caddyfile")}}
-            """);
+        var options = $"""
+            admin off
+            auto_https off
+            ocsp_stapling off
+            local_certs
+            skip_install_trust
+            default_bind 127.0.0.1
+            https_port {port}
+            default_sni {Host}
+            on_demand_tls
+            """;
+        var file = Write(Packaged("Caddyfile", ("on_demand_tls", options), (":8079", $":{privatePort}")));
         return ["/usr/bin/caddy", "run", "--adapter", "caddyfile", "--config", file];
     }
 
@@ -128,7 +132,7 @@ internal sealed class SampleInstaller(TemporaryDirectory folder, int port, int p
         var file = Write(Replace(Documents.Blocks(Guide, "vcl").First(), ("127.0.0.1:8080", upstream)) + "\n");
         var command = Replace(
             Command("varnishd"), ("varnishd", "/usr/sbin/varnishd -F -j none -T none"),
-            (VarnishPurgeAddress, $"127.0.0.1:{purgePort}"), ("-a :80", $"-a 127.0.0.1:{port}"),
+            (VarnishPurgeAddress, $"127.0.0.1:{privatePort}"), ("-a :80", $"-a 127.0.0.1:{port}"),
             ("/etc/varnish/millrace.vcl", file));
         var words = command.Split([' ', '\\', '\n'], StringSplitOptions.RemoveEmptyEntries);
         return [.. words, "-n", folder["varnish"]];
