@@ -26,7 +26,7 @@ public sealed class UrlListImportTests
             """);
         using var shop = new Shop(server.Address, "shop");
         await shop.StoreAsync("old/kept.jpg");
-        string[] lines = ["/a\tred shoe.jpg", "/b kept.jpg", "/missing missing.jpg", "/down down.jpg"];
+        string[] lines = ["/a\t\"red shoe.jpg\"", "/b 'kept.jpg'", "/missing missing.jpg", "/down down.jpg"];
         string[] command = ["import", shop.Disk["urls.txt"], "--prefix", "old"];
 
         Write(lines[0], "/c red shoe.jpg");

@@ -106,6 +106,10 @@ internal sealed class BucketRegion : IAsyncDisposable
         return Encoding.UTF8.GetString(output);
     }
 
+    /// <summary>Exports the tenant's originals as an owner does.</summary>
+    public Task<string> ExportAsync(MillraceProcess edge, string directory) =>
+        AdministerAsync("originals", "export", directory, "--tenant", "Acme", "--server", edge.Url);
+
     public Task<(int ExitCode, string Text)> RunDoctorAsync(params (string, string)[] settings) =>
         RunAsync(["doctor", "--management", _management, "--feed-secret-file", _files["feed"]], settings);
 

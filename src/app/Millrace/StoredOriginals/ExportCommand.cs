@@ -15,7 +15,7 @@ internal sealed class ExportCommand(OriginalsConnection call, ExportRecord recor
             + "original. Skipped if a download has failed. Links, hidden files and other extensions are never deleted.",
     };
 
-    public static Command Create() => Complete(
+    public static Command Create() => CompleteExport(
         new("export", "Downloads the new and changed originals of a folder into a directory tree.")
         {
             SyncRun.Local, SyncRun.Prefix, Delete, DeletionGuard.MaxDelete, DeletionGuard.Yes, ExportGuard.Force,

@@ -111,9 +111,9 @@ internal sealed class ExportGuard(OriginalsConnection call, string root, ExportR
             await foreach (var entry in call.Retrying.Trash.ListAsync(null, call.Cancel))
                 hashes.Add(entry.Original.Sha256);
         }
-        catch (MillraceException exception) when (exception.Code == "region-not-allowed")
+        catch (MillraceException exception) when (exception.Code is "region-not-allowed" or "scope-missing")
         {
-            // A region that the tenant has excluded serves only live originals, so its trash is no other copy.
+            // An export key, or a region that the tenant has excluded, gives access only to live originals.
         }
         return hashes;
     }

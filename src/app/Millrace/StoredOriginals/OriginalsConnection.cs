@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Millrace.Admin;
 using Millrace.Client;
 using Millrace.Connections;
 using Millrace.Convert;
@@ -35,7 +36,8 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
 
     private static readonly Option<string?> Tenant = new("--tenant")
     {
-        Description = "Tenant that owns the originals. Applies only to servers that run with --open.",
+        Description = "Tenant that owns the originals on a server that runs with --open. For export, also the name "
+            + "or ID of any tenant, if you are an owner.",
     };
 
     public static Option<bool> RemoveLocation { get; } = new("--remove-location")
@@ -69,7 +71,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
 
     public StoredNames Names { get; } = new(Originals, Parsed.GetValue(ExactNames), Cancel);
 
-    /// <summary>The API key and <c>--tenant</c>. Only its hash may be stored.</summary>
+    /// <summary>The key in <c>--key-file</c>, and <c>--tenant</c>. Only its hash may be stored.</summary>
     public required string Account { get; init; }
 
     public bool IsDryRun => Parsed.GetValue(DryRun);
@@ -78,7 +80,17 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
     public static Command Complete(Command command, Func<OriginalsConnection, Task<int>> action)
     {
         foreach (Option option in (Option[])[Server, Data, KeyFile, Tenant]) command.Add(option);
-        command.SetAction((parsed, cancel) => RoleHost.GuardAsync(() => RunAsync(action, parsed, cancel)));
+        command.SetAction((parsed, cancel) =>
+            RoleHost.GuardAsync(() => RunAsync(action, parsed, ReadKey(parsed), RequireKeyAsync, cancel)));
+        return command;
+    }
+
+    /// <summary>Like <see cref="Complete"/>, but an owner can name a tenant instead of presenting its key.</summary>
+    public static Command CompleteExport(Command command, Func<OriginalsConnection, Task<int>> action)
+    {
+        AdminOptions.AddConnectionTo(Complete(command, action));
+        command.SetAction((parsed, cancel) => RoleHost.GuardAsync(() => RunAsync(
+            action, parsed, ReadKey(parsed), () => RunAsOwnerAsync(action, parsed, cancel), cancel)));
         return command;
     }
 
@@ -116,17 +128,38 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
         var data => DataDirectory.GetPublicEndpoint(data),
     };
 
-    private static async Task<int> RunAsync(
+    private static string? ReadKey(ParseResult parsed)
+    {
+        if (parsed.GetValue(KeyFile) is not { } file) return null;
+        if (parsed.GetValue(Tenant) is not null)
+            Console.Error.WriteLine($"millrace: warning: the API key selects the tenant, not {Tenant.Name}.");
+        return SecretFile.Read(file.FullName, "an API key");
+    }
+
+    private static Task<int> RequireKeyAsync() =>
+        Task.FromResult(ServerConnection.Reject("The server requires an API key. Specify it with --key-file."));
+
+    private static Task<int> RunAsOwnerAsync(
         Func<OriginalsConnection, Task<int>> action, ParseResult parsed, CancellationToken cancel)
     {
-        var key = parsed.GetValue(KeyFile) is { } file ? SecretFile.Read(file.FullName, "an API key") : null;
+        if (parsed.GetValue(Tenant) is not { } tenant) return RequireKeyAsync();
+        return ExportKey.UseAsync(
+            parsed, parsed.GetValue(Data), tenant, key => RunAsync(action, parsed, key, RequireKeyAsync, cancel));
+    }
+
+    /// <param name="onKeyMissing">Called if the server turns out to require an API key.</param>
+    private static async Task<int> RunAsync(
+        Func<OriginalsConnection, Task<int>> action, ParseResult parsed, string? key, Func<Task<int>> onKeyMissing,
+        CancellationToken cancel)
+    {
         var (url, tenant) = (GetAddress(parsed), parsed.GetValue(Tenant));
-        if (key is not null && tenant is not null)
-            Console.Error.WriteLine($"millrace: warning: a server with API keys ignores {Tenant.Name}.");
-        using var server = new ServerConnection(new() { BaseUrl = url, ApiKey = key }, ResponseTimeout, tenant);
+
+        // Only open mode reads this header. The name of a tenant with keys can contain any character.
+        var header = tenant is null ? null : Uri.EscapeDataString(tenant);
+        using var server = new ServerConnection(new() { BaseUrl = url, ApiKey = key }, ResponseTimeout, header);
         using var retrying = new ServerConnection(
             new() { BaseUrl = url, ApiKey = key, MaxRetries = int.MaxValue, RetryTimeout = RetryTimeout },
-            ResponseTimeout, tenant);
+            ResponseTimeout, header);
         return await server.GuardAsync("the Millrace server", async () =>
         {
             try
@@ -135,7 +168,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
                 {
                     Retrying = retrying.Client.Originals,
                     Address = url,
-                    Account = $"{key}\n{tenant}",
+                    Account = $"{(parsed.GetValue(KeyFile) is null ? null : key)}\n{tenant}",
                 });
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
@@ -144,7 +177,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
             }
             catch (MillraceException exception) when (exception.Code == "key-missing")
             {
-                return ServerConnection.Reject("The server requires an API key. Specify it with --key-file.");
+                return await onKeyMissing();
             }
         });
     }

@@ -28,7 +28,8 @@ internal sealed class UrlListImport(OriginalsConnection call, HashSet<string> st
         Dictionary<string, Uri> urls = [];
         foreach (var (index, line) in File.ReadLines(file).Index())
         {
-            var words = line.Trim().Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
+            var words = line.Trim().Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)
+                .Select(Unquote).ToArray();
             if (words is [""]) continue;
             var place = $"Line {index + 1} of '{file}'";
             if (words.Length < 2 || !IsUrl(words[0]))
@@ -45,6 +46,14 @@ internal sealed class UrlListImport(OriginalsConnection call, HashSet<string> st
         }
         return urls;
     }
+
+    // Spreadsheets double the quotes inside a quoted value.
+    private static string Unquote(string text) => text switch
+    {
+        ['"', .. var inner, '"'] => inner.Replace("\"\"", "\"", StringComparison.Ordinal),
+        ['\'', .. var inner, '\''] => inner,
+        _ => text,
+    };
 
     // A local path is also an absolute URI.
     private static bool IsUrl(string text) => Uri.TryCreate(text, UriKind.Absolute, out var url) && !url.IsFile;

@@ -25,8 +25,8 @@ internal static class SigningPairsCommand
 
     public static Command Create() => Group(
         "signing-pairs", "Manages the keys and salts with which tenants sign image URLs.",
-        new AdminCommand("list", "Lists the IDs of a tenant's signing pairs.", $"tenants/{Tenant}/signing-pairs")
-            .List("id"),
+        new AdminCommand("list", "Lists a tenant's signing pairs, oldest first.", $"tenants/{Tenant}/signing-pairs")
+            .List("id", "createdAt"),
         new AdminCommand(
             "create", "Generates a signing pair and prints its key and salt, only once.",
             $"tenants/{Tenant}/signing-pairs").Send(HttpMethod.Post),
