@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Millrace.Engines;
 using Millrace.Testing;
@@ -55,7 +54,8 @@ public sealed class MessageTests(ConsoleFixture console)
         await page.Button("Move").ClickAsync();
         await page.GetByRole(AriaRole.Dialog).GetByText("All originals").ClickAsync();
         await page.AnswerAsync("Move here");
-        await Expect(error).ToContainTextAsync(new Regex(@"10 originals.*a/10\.jpg"));
+        await Expect(error).ToContainTextAsync("a/10.jpg");
+        await Expect(page.GetByTestId("undo")).ToContainTextAsync("10 originals");
         Assert.Equal(names[1..], await shop.ListAsync());
 
         await tab.GoAsync("originals");

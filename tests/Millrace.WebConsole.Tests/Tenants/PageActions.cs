@@ -40,6 +40,15 @@ internal static class PageActions
         await Assertions.Expect(page.Locator(".toasts .toast")).ToHaveCountAsync(0);
     }
 
+    /// <summary>Asserts that the only message reports a success with this text, and closes it.</summary>
+    public static async Task DismissSuccessAsync(this IPage page, string text)
+    {
+        await Assertions.Expect(page.Locator(".toasts .toast")).ToContainTextAsync(text);
+        await Assertions.Expect(page.Locator(".toasts .toast-error")).ToHaveCountAsync(0);
+        await page.Locator(".toasts button").ClickAsync();
+        await Assertions.Expect(page.Locator(".toasts .toast")).ToHaveCountAsync(0);
+    }
+
     /// <summary>Opens a page through the menu, which is faster than loading the console again.</summary>
     public static async Task OpenFromMenuAsync(this IPage page, string path)
     {

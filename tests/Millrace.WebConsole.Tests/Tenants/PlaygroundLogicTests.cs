@@ -31,6 +31,17 @@ public sealed class PlaygroundLogicTests
         Assert.Equal("fit=cover&format=png", new TransformQuery("fit=cover").WithFormat("png").Text);
 
     [Theory]
+    [InlineData("watermark", "© Anna", "text:© Anna")]
+    [InlineData("watermark", "text:Anna & Söhne", "text:Anna & Söhne")]
+    [InlineData("watermark", "<b>A</b> &amp; B", "text:<b>A</b> &amp; B")]
+    [InlineData("watermark", "I <3 you", "text:I &#60;3 you")]
+    [InlineData("dpr", "1,5", "1.5")]
+    [InlineData("crop", "1,2,30,40", "1,2,30,40")]
+    [InlineData("width", "1,000", "1,000")]
+    public void WithTyped_ReadsWhatTheUserMeans(string name, string typed, string expected) =>
+        Assert.Equal(expected, new TransformQuery("height=9").WithTyped(name, typed).Get(name));
+
+    [Theory]
     [InlineData("width=400", new[] { 200, 400, 800 })]
     [InlineData("", new[] { 1000, 2000 })]
     [InlineData("width=600&height=100", new[] { 100, 200, 400 })]

@@ -44,6 +44,8 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
 
     public Task<JsonNode> PostAsync(string path, object? body) => SendAsync(HttpMethod.Post, path, body);
 
+    public Task DeleteAsync(string path) => SendAsync(HttpMethod.Delete, path, null);
+
     /// <summary>Signs a URL with a new pair, and waits until the edge serves it.</summary>
     public async Task<string> SignAsync(object request)
     {
@@ -69,6 +71,6 @@ internal sealed class Shop(ConsoleFixture console, ConsoleServer server, string 
         using var response = await client.SendAsync(request, Cancel);
         var text = await response.Content.ReadAsStringAsync(Cancel);
         Assert.True(response.IsSuccessStatusCode, $"{method} {path}: {text}");
-        return JsonNode.Parse(text)!;
+        return text.Length == 0 ? new JsonObject() : JsonNode.Parse(text)!;
     }
 }

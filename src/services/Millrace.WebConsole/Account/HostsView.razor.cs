@@ -16,19 +16,25 @@ public sealed partial class HostsView
     private async Task AddAsync()
     {
         var host = _host.Trim().ToLowerInvariant();
-        if (await SaveAsync(hosts => hosts.Union([host]), "The host name was added.")) _host = "";
+        if (await SaveAsync(hosts => hosts.Union([host]), host, "is already listed")) _host = "";
     }
 
     private async Task RemoveAsync(string host)
     {
         if (await ConfirmAsync("Remove this host name?", $"Image URLs on {host} will stop working.", "Remove"))
-            await SaveAsync(hosts => hosts.Except([host]), "The host name was removed.");
+            await SaveAsync(hosts => hosts.Except([host]), host, "was removed in the meantime");
     }
 
-    private Task<bool> SaveAsync(Func<IEnumerable<string>, IEnumerable<string>> change, string success) =>
-        RunAsync(async () =>
+    private async Task<bool> SaveAsync(
+        Func<IEnumerable<string>, IEnumerable<string>> change, string host, string unchanged)
+    {
+        var isSaved = await ReportAsync(async () =>
         {
-            await UpdateAsync<HostsForm>("hosts", list => new() { Hosts = [.. change(list.Hosts)] });
-            await _hosts.ReloadAsync();
-        }, success);
+            var saved = await UpdateAsync<HostsForm>(
+                "hosts", list => new() { Hosts = [.. change(list.Hosts)] }, $"{host} {unchanged}");
+            return $"The host name {host} was {(saved.Hosts.Contains(host) ? "added" : "removed")}.";
+        });
+        await _hosts.ReloadAsync();
+        return isSaved;
+    }
 }

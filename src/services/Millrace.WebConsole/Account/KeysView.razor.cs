@@ -70,8 +70,12 @@ public sealed partial class KeysView
             + " This cannot be undone."
             + (IsInUse(key) ? " You are signed in with this key, so you will be signed out." : "");
         if (!await ConfirmAsync("Revoke this key?", text, "Revoke")) return;
-        var path = $"{TenantPath}/keys/{key.Id}";
-        if (await RunAsync(() => Session.Management.DeleteAsync(path, Closing), "The key was revoked."))
-            await _keys.ReloadAsync();
+        await ReportAsync(async () =>
+        {
+            var revoked = await DeleteListedAsync<KeyForm>(
+                "keys", key.Id, each => each.Id == key.Id && each.RevokedAt is null);
+            return $"The key {revoked.Name} was revoked.";
+        });
+        await _keys.ReloadAsync();
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 
 namespace Millrace.WebConsole.Account;
@@ -34,13 +35,17 @@ public sealed partial class PresetForm
         });
         if (!isRead) return;
         if (stored is not null && !await ConfirmReplacementAsync(new(name, stored, transform))) return;
-        var success = $"The preset was saved. Use pr:{name} in a URL.";
-        if (!await RunAsync(() => UpdateAsync<PresetsForm>("presets", Add), success)) return;
-        (_name, _text) = ("", "");
+        var isSaved = await ReportAsync(async () =>
+        {
+            var saved = await UpdateAsync<PresetsForm>("presets", Add, $"{name} already has this transform");
+            return $"The preset was saved as {saved.Presets[name]}. Use pr:{name} in a URL.";
+        });
+        if (isSaved) (_name, _text) = ("", "");
         await OnSaved.InvokeAsync();
 
-        PresetsForm Add(PresetsForm list) =>
-            new() { Presets = new Dictionary<string, string>(list.Presets) { [name] = transform } };
+        PresetsForm Add(PresetsForm list) => list.Presets.GetValueOrDefault(name) == stored
+            ? new() { Presets = new Dictionary<string, string>(list.Presets) { [name] = transform } }
+            : throw ApiException.NoChange($"someone else has changed {name} in the meantime");
     }
 
     private Task<bool> ConfirmReplacementAsync(ValueChange change) => ConfirmAsync(

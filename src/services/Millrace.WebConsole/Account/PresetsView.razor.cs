@@ -32,8 +32,13 @@ public sealed partial class PresetsView
     private async Task DeleteAsync(string name)
     {
         if (!await ConfirmAsync("Delete this preset?", $"URLs that use {name} will stop working.", "Delete")) return;
-        if (await RunAsync(() => UpdateAsync<PresetsForm>("presets", Remove), "Preset deleted."))
-            await _presets.ReloadAsync();
+        await ReportAsync(async () =>
+        {
+            var saved = await UpdateAsync<PresetsForm>("presets", Remove, $"{name} was deleted in the meantime");
+            var isInSettings = saved.FromSettings?.ContainsKey(name) == true;
+            return $"The preset {name} was deleted." + (isInSettings ? " The one in the settings applies." : "");
+        });
+        await _presets.ReloadAsync();
 
         PresetsForm Remove(PresetsForm list) =>
             new() { Presets = list.Presets.Where(preset => preset.Key != name).ToDictionary() };

@@ -24,12 +24,19 @@ public sealed partial class SigningPairsView
         await _pairs.ReloadAsync();
     }
 
-    private async Task DeleteAsync(string id)
+    private static string Describe(PairForm pair) =>
+        pair.CreatedAt is { } time ? $"Created {Format.Time(time)}" : "Creation time not recorded";
+
+    private async Task DeleteAsync(PairForm pair)
     {
-        var text = $"Every URL that is signed with {id} will stop working. This cannot be undone.";
+        var text = $"Every URL that is signed with {pair.Id} will stop working. This cannot be undone. "
+            + $"{Describe(pair)}.";
         if (!await ConfirmAsync("Remove this signing pair?", text, "Remove")) return;
-        var path = $"{PairsPath}/{Uri.EscapeDataString(id)}";
-        if (await RunAsync(() => Session.Management.DeleteAsync(path, Closing), "The signing pair was removed."))
-            await _pairs.ReloadAsync();
+        await ReportAsync(async () =>
+        {
+            var removed = await DeleteListedAsync<PairForm>("signing-pairs", pair.Id, each => each == pair);
+            return $"The signing pair {removed.Id} was removed.";
+        });
+        await _pairs.ReloadAsync();
     }
 }

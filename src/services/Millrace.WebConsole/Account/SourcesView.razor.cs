@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Components;
 using Millrace.WebConsole.Widgets;
-using MudBlazor;
 
 namespace Millrace.WebConsole.Account;
 
@@ -21,26 +20,30 @@ public sealed partial class SourcesView
         var origin = AllowedOrigin.Parse(_text);
         _isInvalid = origin is null;
         if (origin is null) return;
-        await RunAsync(async () =>
+        var isAdded = await ReportAsync(async () =>
         {
             var caveat = Environment.CheckOutbound(origin.Describe());
-            await SaveAsync(sources => sources.Union([origin]));
-            Snackbar.Add("The source was added." + caveat, Severity.Success);
-            _text = "";
+            return await SaveAsync(sources => sources.Union([origin]), origin.Describe(), "is already listed") + caveat;
         });
+        if (isAdded) _text = "";
+        await _sources.ReloadAsync();
     }
 
     private async Task RemoveAsync(string origin)
     {
         if (!await ConfirmAsync("Remove this source?", $"URLs of images on {origin} will stop working.", "Remove"))
             return;
-        await RunAsync(
-            () => SaveAsync(sources => sources.Where(each => each.Describe() != origin)), "The source was removed.");
+        await ReportAsync(() => SaveAsync(
+            sources => sources.Where(each => each.Describe() != origin), origin, "was removed in the meantime"));
+        await _sources.ReloadAsync();
     }
 
-    private async Task SaveAsync(Func<IEnumerable<SourceForm>, IEnumerable<SourceForm>> change)
+    private async Task<string> SaveAsync(
+        Func<IEnumerable<SourceForm>, IEnumerable<SourceForm>> change, string origin, string unchanged)
     {
-        await UpdateAsync<SourcesForm>("sources", list => new() { Sources = [.. change(list.Sources)] });
-        await _sources.ReloadAsync();
+        var saved = await UpdateAsync<SourcesForm>(
+            "sources", list => new() { Sources = [.. change(list.Sources)] }, $"{origin} {unchanged}");
+        var isListed = saved.Sources.Any(each => each.Describe() == origin);
+        return $"The source {origin} was {(isListed ? "added" : "removed")}.";
     }
 }

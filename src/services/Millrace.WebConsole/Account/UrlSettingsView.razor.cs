@@ -21,11 +21,17 @@ public sealed partial class UrlSettingsView
             ? await ConfirmAsync("Allow unsigned URLs?", Risk, "Allow")
             : await ConfirmAsync("Require signatures?", "URLs without a signature will stop working.", "Require");
         if (!isConfirmed) return;
-        var isSaved = await RunAsync(() => UpdateAsync<JsonObject>("pictures", settings =>
+        await ReportAsync(async () =>
+        {
+            var saved = await UpdateAsync<JsonObject>("pictures", Set, "someone else has made this change");
+            return (bool)saved["unsigned"]! ? "Unsigned URLs are now allowed." : "Signatures are now required.";
+        });
+        await _settings.ReloadAsync();
+
+        JsonObject Set(JsonObject settings)
         {
             settings["unsigned"] = allowsUnsigned;
             return settings;
-        }), "The setting was saved.");
-        if (isSaved) await _settings.ReloadAsync();
+        }
     }
 }

@@ -45,20 +45,22 @@ public sealed class ApiConnection
         throw new ApiException(0, null, "The list has more than 10,000 items. Use the API to read it.");
     }
 
-    public Task PutAsync(string path, object body, string? etag, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Put, path, ToJson(body), cancellationToken, etag is null ? [] : [("If-Match", etag)]);
+    public async Task<Versioned<T>> PutAsync<T>(
+        string path, object body, string? etag, CancellationToken cancellationToken)
+    {
+        var response = await SendAsync(
+            HttpMethod.Put, path, ToJson(body), cancellationToken, etag is null ? [] : [("If-Match", etag)]);
+        return new(response.Read<T>(), response.GetHeader("ETag"));
+    }
 
     public async Task<T> PostAsync<T>(string path, object? body, CancellationToken cancellationToken) =>
         (await SendAsync(HttpMethod.Post, path, ToJson(body), cancellationToken)).Read<T>();
-
-    public Task PostAsync(string path, object? body, CancellationToken cancellationToken) =>
-        SendAsync(HttpMethod.Post, path, ToJson(body), cancellationToken);
 
     public Task<ApiResponse> PostIfMatchAsync(
         string path, object body, string etag, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, path, ToJson(body), cancellationToken, ("If-Match", etag));
 
-    public Task DeleteAsync(string path, CancellationToken cancellationToken) =>
+    public Task<ApiResponse> DeleteAsync(string path, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Delete, path, null, cancellationToken);
 
     /// <summary>Sends any request once, and reads the whole response.</summary>

@@ -12,4 +12,8 @@ public sealed class ApiException(int status, string? code, string message, Excep
 
     /// <summary>Whether the service failed, rather than rejecting the request.</summary>
     public bool IsUnavailable => Status is 0 or >= 500;
+
+    /// <summary>Creates the error for an action that has had no effect.</summary>
+    /// <param name="reason">Completes "Nothing was changed, because".</param>
+    public static ApiException NoChange(string reason) => new(409, null, $"Nothing was changed, because {reason}.");
 }

@@ -3,6 +3,8 @@
 /* global addEventListener, clearTimeout, crypto, document, setTimeout */
 import { ApiError, getJson } from "./api.js";
 
+/** @typedef {{ path: string, bytes: number, sha256: string, etag: string, focalPoint?: object }} Original */
+
 /**
  * @typedef {object} Upload
  * @property {string} path
@@ -10,7 +12,7 @@ import { ApiError, getJson } from "./api.js";
  * @property {"waiting" | "sending" | "stored" | "conflict" | "failed" | "skipped"} state
  * @property {string} key The idempotency key, with which a retry succeeds if only the response was lost.
  * @property {boolean} [isChecked] Whether the path was free, or the user chose to replace its original.
- * @property {boolean} [replaces]
+ * @property {Original} [existing] The original that was at the path when it was last looked up.
  * @property {number} sent
  * @property {string} [error]
  */
@@ -24,6 +26,8 @@ const listedMax = 20;
 
 /** @type {Upload[]} */
 let uploads = [];
+/** @type {{ path: string, previousSha256: string, sha256: string }[]} */
+const replacements = [];
 let cancellation = new AbortController();
 let running = 0;
 let retrying = 0;
@@ -42,7 +46,7 @@ const toHex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(
  * Unlike fetch, XMLHttpRequest reports the progress of an upload.
  * @param {Upload} upload
  * @param {AbortSignal} signal
- * @returns {Promise<void>}
+ * @returns {Promise<string>} The body of the response.
  */
 function put(upload, signal) {
   return new Promise((resolve, fail) => {
@@ -53,7 +57,8 @@ function put(upload, signal) {
     request.open("PUT", `_api/v1/originals/${upload.path.split("/").map(encodeURIComponent).join("/")}`);
     request.setRequestHeader("Content-Type", "application/octet-stream");
     request.setRequestHeader("Idempotency-Key", upload.key);
-    if (!upload.replaces) request.setRequestHeader("If-None-Match", "*");
+    if (upload.existing) request.setRequestHeader("If-Match", upload.existing.etag);
+    else request.setRequestHeader("If-None-Match", "*");
     request.upload.onprogress = ({ loaded }) => {
       clearTimeout(stall);
       stall = setTimeout(abort, stallMs);
@@ -63,7 +68,7 @@ function put(upload, signal) {
     request.onloadend = () => {
       clearTimeout(stall);
       signal.removeEventListener("abort", abort);
-      if (request.status === 200 || request.status === 201) resolve();
+      if (request.status === 200 || request.status === 201) resolve(request.responseText);
       else fail(new ApiError(request.status, request.responseText));
     };
     request.send(upload.file);
@@ -76,7 +81,7 @@ function put(upload, signal) {
  * @param {string[]} segments The rest of the path.
  * @param {string} folder
  * @param {{ signal: AbortSignal }} options
- * @returns {Promise<{ path: string, bytes: number, sha256: string } | undefined>}
+ * @returns {Promise<Original | undefined>}
  */
 async function find([segment, ...rest], folder, options) {
   const spellings = new Set([segment, segment.normalize("NFC"), segment.normalize("NFD")]);
@@ -104,11 +109,14 @@ async function attempt(upload, signal) {
     const options = { signal: AbortSignal.any([signal, AbortSignal.timeout(stallMs)]) };
     const existing = await find(upload.path.split("/"), "", options);
     upload.path = existing?.path ?? upload.path.normalize("NFC");
+    upload.existing = existing;
     if (existing) return (await isSame(upload, existing)) ? "stored" : "conflict";
     upload.isChecked = true;
   }
   signal.throwIfAborted();
-  await put(upload, signal);
+  const { path, sha256 } = JSON.parse(await put(upload, signal));
+  const previousSha256 = upload.existing?.sha256;
+  if (previousSha256 && previousSha256 !== sha256) replacements.push({ path, previousSha256, sha256 });
   return "stored";
 }
 
@@ -135,9 +143,11 @@ async function store(upload, signal) {
       const status = error instanceof ApiError ? error.status : undefined;
       upload.error = error instanceof ApiError ? error.message : "The browser could not read the file.";
       if (signal.aborted) break;
-      if (status === 412) return "conflict";
+
+      // Someone else has changed the path, so the next attempt looks it up again.
+      if (status === 412) upload.isChecked = false;
       // The rate limit only slows the queue down.
-      if (status !== 429 && (![0, 408, 502, 503, 504].includes(status ?? -1) || ++failures === attemptsMax)) {
+      if (status !== 429 && (![0, 408, 412, 502, 503, 504].includes(status ?? -1) || ++failures === attemptsMax)) {
         return "failed";
       }
       const weight = status === 429 ? 0 : 1;
@@ -211,6 +221,8 @@ export async function watch(known) {
     skipped: select("skipped").length,
     remaining: select("waiting", "sending").length,
     conflicts: conflicts.length,
+    focalPoints: conflicts.filter(({ existing }) => existing?.focalPoint).length,
+    replaced: replacements.length,
     failed: failures.length,
     bytes,
     bytesDone,
@@ -218,6 +230,16 @@ export async function watch(known) {
     conflictPaths: conflicts.slice(0, listedMax).map(({ path }) => path),
     failures: failures.slice(0, listedMax).map(({ path, error }) => ({ path, error })),
   };
+}
+
+/** @param {number} start */
+export function listReplacements(start) {
+  return replacements.slice(start, start + listedMax);
+}
+
+/** @param {number} count */
+export function forgetReplacements(count) {
+  replacements.splice(0, count);
 }
 
 /** @type {Record<string, () => void>} */
@@ -231,9 +253,7 @@ const commands = {
     for (const upload of select("failed")) if (upload.file) upload.state = "waiting";
   },
   replace() {
-    for (const upload of select("conflict")) {
-      Object.assign(upload, { state: "waiting", replaces: true, isChecked: true });
-    }
+    for (const upload of select("conflict")) Object.assign(upload, { state: "waiting", isChecked: true });
   },
   skip() {
     for (const upload of select("conflict")) upload.state = "skipped";

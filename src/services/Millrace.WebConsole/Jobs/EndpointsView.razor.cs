@@ -82,18 +82,31 @@ public sealed partial class EndpointsView
         var types = _types ?? stored?.Types ?? [];
         var caveat = Environment.CheckOutbound(url);
         if (Edited is { } current && !await ConfirmReplacementAsync(current, url, types)) return;
-
-        using var body = JsonContent.Create(new { url, types });
-        var response = await Session.Management.SendAsync(HttpMethod.Put, GetPath(_name.Trim()), body, Closing);
+        var saved = (await Session.Management.PutAsync<EndpointForm>(
+            GetPath(_name.Trim()), new { url, types }, null, Closing)).Value;
         (_name, _url, _types) = ("", null, null);
-        Snackbar.Add("The endpoint was saved." + caveat, Severity.Success);
-        await ShowAsync(response.Read<EndpointForm>());
+        var summary = $"The endpoint {saved.Name} was saved, with these events: {Describe(saved.Types)}.";
+        Snackbar.Add(summary + caveat, Severity.Success);
+        await ShowAsync(saved);
     });
 
-    private Task<bool> ConfirmReplacementAsync(EndpointForm current, string url, IEnumerable<string> types) =>
-        ConfirmAsync(
+    private async Task<bool> ConfirmReplacementAsync(EndpointForm current, string url, IEnumerable<string> types)
+    {
+        if (Has(current, url, types)) throw ApiException.NoChange($"{current.Name} already has these settings");
+        var isConfirmed = await ConfirmAsync(
             "Replace this endpoint?", $"The secret of {current.Name} stays the same.", "Replace",
             new ValueChange("URL", current.Url, url), new("Events", Describe(current.Types), Describe(types)));
+        if (!isConfirmed) return false;
+        var latest = await LoadAsync(Closing);
+        if (latest.Any(each => IsSame(each, current))) return true;
+        throw ApiException.NoChange($"{current.Name} was changed or removed in the meantime");
+    }
+
+    private static bool Has(EndpointForm endpoint, string url, IEnumerable<string> types) =>
+        endpoint.Url == url && endpoint.Types.ToHashSet().SetEquals(types);
+
+    private static bool IsSame(EndpointForm one, EndpointForm other) =>
+        one.Name == other.Name && Has(one, other.Url, other.Types);
 
     private async Task RotateAsync(EndpointForm endpoint)
     {
@@ -113,7 +126,12 @@ public sealed partial class EndpointsView
     {
         var warning = $"{endpoint.Url} will no longer be notified.";
         if (!await ConfirmAsync("Delete this endpoint?", warning, "Delete")) return;
-        if (await RunAsync(() => Session.Management.DeleteAsync(GetPath(endpoint.Name), Closing), "Endpoint deleted."))
-            await _endpoints.ReloadAsync();
+        await ReportAsync(async () =>
+        {
+            var deleted = await DeleteListedAsync<EndpointForm>(
+                "endpoints", endpoint.Name, each => IsSame(each, endpoint));
+            return $"The endpoint {deleted.Name} was deleted.";
+        });
+        await _endpoints.ReloadAsync();
     }
 }

@@ -18,7 +18,11 @@ public sealed partial class JobsPage
     private async Task CancelAsync(JobRecord job)
     {
         if (!await ConfirmAsync("Cancel this job?", "The image will not be converted.", "Cancel job")) return;
-        await RunAsync(() => Session.Edge.DeleteAsync($"v1/jobs/{job.Id}", Closing), "The job was canceled.");
+        await ReportAsync(async () =>
+        {
+            var response = await Session.Edge.DeleteAsync($"v1/jobs/{job.Id}", Closing);
+            return $"The job {response.Read<JobRecord>().Id} is canceled.";
+        });
         await _jobs.ReloadAsync();
     }
 

@@ -43,7 +43,9 @@ internal static partial class AuditText
 
     private static string Describe(string name, string? before, string? after)
     {
-        var change = before is null || after is null ? before ?? after
+        var isSecret = name.StartsWith("secret of ", StringComparison.Ordinal);
+        var change = isSecret ? after
+            : before is null || after is null ? before ?? after
             : Lists.Contains(name) ? DescribeList(before.Split(' '), after.Split(' '))
             : $"{before} → {after}";
         return name.Length == 0 ? change! : $"{Capitalize(name)}: {change}";
@@ -52,7 +54,7 @@ internal static partial class AuditText
     private static string DescribeList(string[] before, string[] after) => string.Join(", ", [
         .. after.Except([.. before, ""]).Select(item => "added " + item),
         .. before.Except([.. after, ""]).Select(item => "removed " + item),
-    ]) is { Length: > 0 } text ? text : "reordered";
+    ]) is { Length: > 0 } text ? text : "saved again";
 
     private static Dictionary<string, string> Parse(string action, string? text)
     {
@@ -99,7 +101,8 @@ internal static partial class AuditText
 
     private static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
-    [GeneratedRegex(@"^(signing pairs|\w+ budget|\w*)(.*)$", RegexOptions.Singleline)]
+    [GeneratedRegex(
+        @"^(signing pairs|\w+ budget|events of \S+|secret of .+(?= \w+$)|\w*)(.*)$", RegexOptions.Singleline)]
     private static partial Regex Section();
 
     [GeneratedRegex(@"^(.*), plan ([a-z0-9-]+)(?:, no exceptions|, (\{[^ ]*\}))?(?:, regions (\S+))?$")]

@@ -45,7 +45,7 @@ public sealed class PlanCharge
         return string.Join(", then ", tiers);
     }
 
-    private string FormatUnits(long units) => Format.Units(units, Unit);
+    private string FormatUnits(long units) => Format.ExactUnits(units, Unit);
 }
 
 /// <summary>The price for a range of monthly usage.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Serialization;
 using Millrace.WebConsole.Widgets;
 
@@ -51,14 +50,14 @@ public sealed class PlanLimits
 
     public IEnumerable<(string Name, string Value)> Describe() =>
     [
-        ("Requests per second", StatusText.Rate((double)RequestsPerSecond)),
+        ("Requests per second", Format.Exact(RequestsPerSecond)),
         ("Burst", Format.Count(Burst)),
         ("Concurrent conversions", Format.Count(InFlight)),
         ("Unfinished jobs", Format.Count(JobsOpen)),
-        ("Image size", Format.Bytes(BytesMax)),
-        ("Image pixels", string.Create(CultureInfo.InvariantCulture, $"{Megapixels:#,0.##} megapixels")),
-        ("Job retention", Format.Duration(TimeSpan.FromSeconds(RetentionSeconds))),
-        ("Stored originals", StoredBytesMax is { } stored ? Format.Bytes(stored) : "No limit"),
+        ("Image size", Format.ExactBytes(BytesMax)),
+        ("Image pixels", $"{Format.Exact(Megapixels)} megapixels"),
+        ("Job retention", Format.ExactPeriod(RetentionSeconds)),
+        ("Stored originals", StoredBytesMax is { } stored ? Format.ExactBytes(stored) : "No limit"),
         ("Lanes", string.Join(", ", Lanes)),
     ];
 

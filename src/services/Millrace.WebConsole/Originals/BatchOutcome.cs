@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Millrace.Client;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
 
@@ -6,7 +7,8 @@ namespace Millrace.WebConsole.Originals;
 
 /// <summary>Counts the originals that an action has changed, and names those that it has not. Thread-safe.</summary>
 /// <param name="verb">The action, such as <c>move</c>.</param>
-internal sealed class BatchOutcome(string verb)
+/// <param name="done">The start of the sentence about the changed originals, such as <c>Moved</c>.</param>
+internal sealed class BatchOutcome(string verb, string done)
 {
     public const string Gone = "It was moved or deleted in the meantime, or is an empty folder.";
 
@@ -17,6 +19,16 @@ internal sealed class BatchOutcome(string verb)
     public int Changed => _changed;
 
     public bool IsComplete => _skipped.IsEmpty;
+
+    public string DescribeChanged() => $"{done} {Format.Count(Changed, "original")}.";
+
+    public static BatchOutcome From(RestoreResult result)
+    {
+        var outcome = new BatchOutcome("restore", "Restored");
+        outcome.Add((int)result.Restored);
+        foreach (var entry in result.Skipped) outcome.Skip(entry.Path ?? "older entries", ExplainRestore(entry.Code));
+        return outcome;
+    }
 
     public void Add(int changed) => Interlocked.Add(ref _changed, changed);
 
@@ -45,6 +57,14 @@ internal sealed class BatchOutcome(string verb)
     public string DescribeSkipped() => string.Join(' ', _skipped
         .OrderBy(each => each.Path, StringComparer.Ordinal).GroupBy(each => each.Reason, each => each.Path)
         .Select(paths => $"Did not {verb} {Format.Abbreviate([.. paths])}. {paths.Key}"));
+
+    private static string ExplainRestore(string code) => code switch
+    {
+        Trash.PathInUse => "Other images have these paths. To replace one, restore its entry in the trash.",
+        "storage-limit-exceeded" => "The plan's storage limit is reached. Delete other originals first.",
+        "trash-entry-evicted" => "The trash no longer has the files. They can only come from a backup.",
+        _ => $"The error is {code}.",
+    };
 
     private static string Explain(ApiException error) => error.Code switch
     {

@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using System.Text;
-using Millrace.Client;
 using Millrace.Core.Originals;
 using Millrace.WebConsole.Api;
 using Millrace.WebConsole.Widgets;
@@ -13,6 +13,7 @@ namespace Millrace.WebConsole.Originals;
 internal sealed class Library(ApiConnection edge, TimeProvider time, CancellationToken cancellationToken)
 {
     private const int PageSize = 1_000;
+    private const string Changed = "It was moved, replaced or deleted in the meantime.";
 
     private readonly LibraryRequests _requests = new(edge, time, cancellationToken);
 
@@ -27,7 +28,7 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
             ?? (await FindSpellingsAsync([OriginalPath.Normalize(path)])).FirstOrDefault();
     }
 
-    /// <summary>Lists a folder, or the files in and below it whose names contain a text.</summary>
+    /// <summary>Lists a folder, or the files and folders in and below it whose names contain a text.</summary>
     /// <param name="index">The position of an entry that the listing must contain.</param>
     public Task<Listing> BrowseAsync(string folder, string search = "", int index = 0) => Listing.ReadAsync(
         (cursor, limit) => ListAsync(
@@ -56,13 +57,13 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     }
 
     /// <summary>Sets or removes a focal point, unless the file has been replaced since it was listed.</summary>
-    public async Task SetFocalPointAsync(OriginalDto original, FocalPointDto? point)
+    public async Task<OriginalDto> SetFocalPointAsync(OriginalDto original, FocalPointDto? point)
     {
         // Unlike a property, an entry of a dictionary is sent even if it is null.
         var body = new Dictionary<string, object?> { ["path"] = original.Path, ["focalPoint"] = point };
         try
         {
-            await _requests.PostIfMatchAsync("set-focal-point", body, original.Etag);
+            return (await _requests.PostIfMatchAsync("set-focal-point", body, original.Etag)).Read<OriginalDto>();
         }
         catch (ApiException error) when (error.Code == "precondition-failed")
         {
@@ -71,20 +72,26 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         }
     }
 
-    /// <summary>Restores a replaced file, unless another one has replaced its successor.</summary>
-    /// <param name="successor">The hash of the file that has replaced the entry.</param>
-    public async Task<RestoreResult> UndoReplacementAsync(TrashEntryDto entry, string successor)
+    /// <summary>Returns the offer to undo replacements, or null if the trash has none of the previous files.</summary>
+    public async Task<UndoOffer?> OfferUndoAsync(IReadOnlyList<Replacement> replacements)
     {
-        var current = await FindAsync(entry.Original.Path);
-        var isRestored = await Trash.TryRestoreAsync(entry, overwrite: current?.Sha256 == successor);
-        return isRestored ? new(1, []) : new(0, [new(entry.Id, entry.Original.Path, Trash.PathInUse)]);
+        var entries = await Trash.FindPreviousAsync(replacements);
+        if (entries.Count == 0) return null;
+        var path = replacements is [var only] ? only.Path : null;
+        var subject = path is null ? Format.Count(replacements.Count, "original") : $"“{OriginalPaths.GetName(path)}”";
+        return new($"Replaced {subject}.", library => library.UndoReplacementsAsync(replacements, entries))
+        {
+            ExpiresAt = entries[^1].ExpiresAt,
+            Path = path,
+        };
     }
 
-    /// <summary>Gives originals and folders new paths. A file that cannot move fails only after the others.</summary>
-    public async Task MoveAsync(IEnumerable<(string From, string To)> moves)
+    /// <summary>Gives originals and folders new paths, and continues after a file that cannot move.</summary>
+    public async Task<MoveOutcome> MoveAsync(IEnumerable<(string From, string To)> moves)
     {
-        var outcome = new BatchOutcome("move");
+        var outcome = new BatchOutcome("move", "Moved");
         var files = await ListMovesAsync(moves, outcome);
+        ConcurrentBag<Move> moved = [];
 
         // The API rejects a move to the path of an existing original.
         var existing = (await FindSpellingsAsync(files.Select(file => file.To)))
@@ -92,19 +99,56 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         await _requests.ForEachAsync(files, file => outcome.AttemptAsync(file.From, async () =>
         {
             var path = existing[file.To].FirstOrDefault(path => path != file.From) ?? file.To;
-            await _requests.PostAsync<OriginalDto>("move", new { source = OriginalPaths.GetSource(file.From), path });
-            outcome.Add(1);
+            moved.Add(new(file.From, await MoveAsync(file.From, path, outcome)));
         }));
-        if (outcome.IsComplete) return;
-        var moved = outcome.Changed > 0 ? $"Moved {Format.Count(outcome.Changed, "original")}. " : "";
-        throw new ApiException(409, null, moved + outcome.DescribeSkipped());
+        return new(outcome, [.. moved]);
+    }
+
+    /// <summary>Moves originals back, except those that have been changed since.</summary>
+    public async Task<BatchOutcome> UndoMovesAsync(IReadOnlyList<Move> moves)
+    {
+        var outcome = new BatchOutcome("move back", "Moved back");
+        await _requests.ForEachAsync(moves, move => outcome.AttemptAsync(move.To.Path, async () =>
+        {
+            if (await HasAsync(move.To.Path, move.To.Sha256)) await MoveAsync(move.To.Path, move.From, outcome);
+            else outcome.Skip(move.To.Path, Changed);
+        }));
+        return outcome;
     }
 
     /// <summary>Deletes originals and folders, and continues after one that cannot be deleted.</summary>
     public async Task<BatchOutcome> DeleteAsync(IEnumerable<string> paths)
     {
-        var outcome = new BatchOutcome("delete");
+        var outcome = new BatchOutcome("delete", "Deleted");
         await _requests.ForEachAsync([.. paths], path => outcome.AttemptAsync(path, () => DeleteAsync(path, outcome)));
+        return outcome;
+    }
+
+    private async Task<bool> HasAsync(string path, string sha256) => (await FindAsync(path))?.Sha256 == sha256;
+
+    private async Task<OriginalDto> MoveAsync(string from, string path, BatchOutcome outcome)
+    {
+        var source = OriginalPaths.GetSource(from);
+        var moved = await _requests.PostAsync<OriginalDto>("move", new { source, path });
+        outcome.Add(1);
+        return moved;
+    }
+
+    // Restoring to a path that the new file has left would not take that file out of use.
+    private async Task<BatchOutcome> UndoReplacementsAsync(
+        IReadOnlyList<Replacement> replacements, List<TrashEntryDto> entries)
+    {
+        var outcome = new BatchOutcome("restore", "Restored");
+        var previous = entries.ToLookup(entry => entry.Original.Path);
+        await _requests.ForEachAsync(replacements, each => outcome.AttemptAsync(each.Path, async () =>
+        {
+            if (previous[each.Path].LastOrDefault() is not { } entry)
+                outcome.Skip(each.Path, "The trash does not have the previous file.");
+            else if (!await HasAsync(each.Path, each.Sha256))
+                outcome.Skip(each.Path, $"{Changed} The previous file is in the trash.");
+            else if (await Trash.TryRestoreAsync(entry, overwrite: true) is not null)
+                outcome.Add(1);
+        }));
         return outcome;
     }
 
@@ -177,3 +221,11 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         return isExact ? page : page with { Originals = [], Folders = [], Next = null };
     }
 }
+
+/// <summary>A file that has taken the place of another.</summary>
+internal sealed record Replacement(string Path, string PreviousSha256, string Sha256);
+
+/// <param name="To">The original at its new path.</param>
+internal sealed record Move(string From, OriginalDto To);
+
+internal sealed record MoveOutcome(BatchOutcome Batch, IReadOnlyList<Move> Moves);

@@ -8,6 +8,8 @@ namespace Millrace.WebConsole.Originals;
 /// <summary>The base class of the pages that delete, erase or restore originals.</summary>
 public abstract class LibraryComponent : ConsoleComponent
 {
+    private const int CountMax = 10_000;
+
     [Inject] private protected UndoState Undo { get; set; } = null!;
 
     [Inject] private protected LibraryHistory History { get; set; } = null!;
@@ -17,20 +19,29 @@ public abstract class LibraryComponent : ConsoleComponent
     private protected Library Library => new(Session.Edge, Time, Closing);
 
     /// <summary>Deletes originals and folders if the user confirms. Returns whether the user did.</summary>
-    /// <param name="subject">Describes the paths, for example <c>2 originals</c>.</param>
+    /// <param name="subject">Describes the paths, for example <c>the folder “shoes”</c>.</param>
     protected async Task<bool> ConfirmAndDeleteAsync(string title, string subject, IReadOnlyList<string> paths)
     {
-        TrashPageDto? trash = null;
-        if (!await RunAsync(async () => trash = await Library.Trash.FindLatestAsync())) return false;
-        var keep = trash?.KeepSeconds ?? 0;
-        var text = $"This deletes {subject}. The URLs will stop working. " + (keep > 0
-            ? $"The trash keeps deleted originals for {Trash.DescribePeriod(keep)}."
-            : $"The trash is off, so this cannot be undone. {ErasureText.JobsRemain}");
-        if (!await ConfirmAsync(title, text, "Delete")) return false;
+        if (await ConfirmDeletionAsync(title, subject, paths) is not { } keep) return false;
         Undo.Last = null;
-        if (keep > 0) await RunAsync(() => DeleteWithUndoAsync(subject, paths));
-        else await RunAsync(() => DeleteForeverAsync(subject, paths));
+        await RunAsync(() => keep > 0 ? DeleteWithUndoAsync(subject, paths) : DeleteForeverAsync(subject, paths));
         return true;
+    }
+
+    /// <summary>Moves originals and folders, and offers to undo that.</summary>
+    /// <param name="target">The folder to name in the summary of several files.</param>
+    /// <returns>The moves that have happened.</returns>
+    private protected async Task<IReadOnlyList<Move>> MoveAsync(
+        IEnumerable<(string From, string To)> requested, string target)
+    {
+        IReadOnlyList<Move> moves = [];
+        await RunAsync(async () =>
+        {
+            (var outcome, moves) = await Library.MoveAsync(requested);
+            if (!outcome.IsComplete) Snackbar.Add(outcome.DescribeSkipped(), Severity.Error);
+            if (moves.Count > 0) Undo.Last = OfferUndo(moves, target);
+        });
+        return moves;
     }
 
     /// <summary>Shows what erasing an original or a folder would remove, and erases it if the user confirms.</summary>
@@ -46,28 +57,60 @@ public abstract class LibraryComponent : ConsoleComponent
         await Tracker.EraseAsync(path);
     }
 
-    /// <summary>Tells the user how many originals were restored, and which were not.</summary>
-    protected void Report(RestoreResult result)
+    /// <summary>Tells the user how many originals were restored or moved back, and which were not.</summary>
+    private protected void Report(BatchOutcome outcome)
     {
-        if (result.Restored > 0)
-            Snackbar.Add($"Restored {Format.Count(result.Restored, "original")}.", Severity.Success);
-        else if (result.Skipped.Count == 0)
-            Snackbar.Add("The trash has nothing left to restore.", Severity.Info);
-        foreach (var group in result.Skipped.GroupBy(entry => entry.Code))
+        if (outcome.Changed > 0) Snackbar.Add(outcome.DescribeChanged(), Severity.Success);
+        if (!outcome.IsComplete) Snackbar.Add(outcome.DescribeSkipped(), Severity.Error);
+        else if (outcome.Changed == 0) Snackbar.Add("The trash has nothing left to restore.", Severity.Info);
+    }
+
+    private UndoOffer OfferUndo(IReadOnlyList<Move> moves, string target)
+    {
+        var summary = $"Moved {Format.Count(moves.Count, "original")} to {(target is "" ? "the top level" : target)}.";
+        var offer = new UndoOffer(summary, library => library.UndoMovesAsync(moves));
+        if (moves is not [var (from, to)]) return offer;
+        var isAfterReplacement = Undo.Last is { PreviousPath: null } last && last.Path == from;
+        return offer with
         {
-            var advice = group.Key switch
-            {
-                Trash.PathInUse => "Other images have these paths. To replace one, restore its entry in the trash.",
-                "storage-limit-exceeded" => "The plan's storage limit is reached. Delete other originals first.",
-                "trash-entry-evicted" => "The trash no longer has the files. They can only come from a backup.",
-                _ => $"The error is {group.Key}.",
-            };
-            Snackbar.Add($"Did not restore {DescribeSkipped([.. group])}. {advice}", Severity.Error);
+            Summary = $"Moved “{from}” to “{to.Path}”.",
+            Path = to.Path,
+            PreviousPath = from,
+            Previous = isAfterReplacement ? Undo.Last : null,
+        };
+    }
+
+    // Asks again while more would be lost than the user has confirmed. Returns the trash's period, or null to cancel.
+    private async Task<long?> ConfirmDeletionAsync(string title, string subject, IReadOnlyList<string> paths)
+    {
+        (int Count, long Keep)? confirmed = null;
+        while (true)
+        {
+            var (count, keep) = (0, 0L);
+            if (!await RunAsync(async () => (count, keep) = await MeasureAsync(paths))) return null;
+            if (count <= confirmed?.Count && keep >= confirmed?.Keep) return keep;
+            var warning = confirmed is null ? "" : "Something has changed in the meantime, so nothing was deleted. ";
+            var content = count > CountMax ? $"more than {Format.Count(CountMax)} originals" : CountOriginals(count);
+            var text = $"{warning}This deletes {Describe(subject, paths, content)}. {DescribeConsequences(keep)}";
+            if (!await ConfirmAsync(title, text, "Delete")) return null;
+            confirmed = (count, keep);
         }
     }
 
-    protected static string DescribeSkipped(IReadOnlyList<SkippedEntry> entries) =>
-        Format.Abbreviate([.. entries.Select(entry => entry.Path ?? "older entries")]);
+    private async Task<(int Count, long Keep)> MeasureAsync(IReadOnlyList<string> paths)
+    {
+        var keep = (await Library.Trash.FindLatestAsync())?.KeepSeconds ?? 0;
+        return (await Library.CountAsync(paths.Where(OriginalPaths.IsFolder), CountMax + 1), keep);
+    }
+
+    private static string CountOriginals(int count) => Format.Count(count, "original");
+
+    private static string Describe(string subject, IReadOnlyList<string> paths, string content) =>
+        paths.Any(OriginalPaths.IsFolder) ? $"{subject} with {content}" : subject;
+
+    private static string DescribeConsequences(long keep) => "The URLs will stop working. " + (keep > 0
+        ? $"The trash keeps deleted originals for {Trash.DescribePeriod(keep)}."
+        : $"The trash is off, so this cannot be undone. {ErasureText.JobsRemain}");
 
     // The period of the deletion is read from the trash, because the console's clock can differ from the edge's.
     private async Task DeleteWithUndoAsync(string subject, IReadOnlyList<string> paths)
@@ -85,9 +128,10 @@ public abstract class LibraryComponent : ConsoleComponent
         }
         List<TrashFilter> filters =
             [.. paths.Select(path => new TrashFilter { Prefix = path, Since = since, Until = newest.DeletedAt })];
-        Undo.Last = new(
-            summary, newest.ExpiresAt - Time.GetElapsedTime(started),
-            library => library.Trash.RestoreAllAsync(filters));
+        Undo.Last = new(summary, async library => BatchOutcome.From(await library.Trash.RestoreAllAsync(filters)))
+        {
+            ExpiresAt = newest.ExpiresAt - Time.GetElapsedTime(started),
+        };
     }
 
     private async Task DeleteForeverAsync(string subject, IReadOnlyList<string> paths)
@@ -100,8 +144,9 @@ public abstract class LibraryComponent : ConsoleComponent
     private async Task<string?> DeleteAsync(string subject, IReadOnlyList<string> paths)
     {
         var outcome = await Library.DeleteAsync(paths);
-        if (outcome.IsComplete) return $"Deleted {subject}.";
+        var inFolders = outcome.Changed - paths.Count(path => !OriginalPaths.IsFolder(path));
+        if (outcome.IsComplete) return $"Deleted {Describe(subject, paths, CountOriginals(inFolders))}.";
         Snackbar.Add(outcome.DescribeSkipped(), Severity.Error);
-        return outcome.Changed == 0 ? null : $"Deleted {Format.Count(outcome.Changed, "original")}.";
+        return outcome.Changed == 0 ? null : outcome.DescribeChanged();
     }
 }

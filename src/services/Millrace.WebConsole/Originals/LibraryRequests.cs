@@ -14,7 +14,7 @@ internal sealed class LibraryRequests(ApiConnection edge, TimeProvider time, Can
     public Task<T> PostAsync<T>(string action, object body) =>
         PaceAsync(() => edge.PostAsync<T>("v1/originals:" + action, body, cancellationToken));
 
-    public Task PostIfMatchAsync(string action, object body, string etag) =>
+    public Task<ApiResponse> PostIfMatchAsync(string action, object body, string etag) =>
         PaceAsync(() => edge.PostIfMatchAsync("v1/originals:" + action, body, etag, cancellationToken));
 
     public Task DeleteAsync(string path) =>

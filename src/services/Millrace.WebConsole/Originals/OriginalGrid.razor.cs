@@ -47,7 +47,7 @@ public sealed partial class OriginalGrid
 
     private static string Summarize(OriginalPageDto list) =>
         $"The library has {Format.Count(list.StoredCount, "original")}, {Format.Bytes(list.StoredBytes)}"
-        + (list.StoredBytesMax is { } max ? $" of {Format.Bytes(max)}" : "");
+        + (list.StoredBytesMax is { } max ? $" of {Format.ExactBytes(max)}" : "");
 
     private string DescribeRange(Content content)
     {

@@ -12,8 +12,6 @@ public sealed partial class OriginalsPage
     /// <summary>The warning before an original gets another path.</summary>
     internal const string MoveWarning = "URLs with the old path will stop working.";
 
-    private const int CountMax = 10_000;
-
     private OriginalGrid _grid = null!;
 
     [SupplyParameterFromQuery(Name = "folder")] public string? RequestedFolder { get; set; }
@@ -51,7 +49,8 @@ public sealed partial class OriginalsPage
         const string Text = "The server downloads the image from one of your allowed sources.";
         if (await PromptAsync("Add image", Text, "URL") is not { Length: > 0 } url) return;
         var name = Uri.UnescapeDataString(GetName(url.Split('?', '#')[0].TrimEnd('/')));
-        await ChangeAsync(() => Library.CopyAsync(url, Folder + name), $"{name} was stored.");
+        await ReportAsync(async () => $"{(await Library.CopyAsync(url, Folder + name)).Path} was stored.");
+        await RefreshAsync();
     }
 
     private async Task RenameAsync(string path)
@@ -59,7 +58,8 @@ public sealed partial class OriginalsPage
         if (await PromptAsync("Rename", MoveWarning, "Name", GetName(path).TrimEnd('/')) is not { Length: > 0 } name)
             return;
         var renamed = GetParent(path) + (IsFolder(path) ? ToFolder(name) : name);
-        await ChangeAsync(() => Library.MoveAsync([(path, renamed)]), $"Renamed to {renamed}.");
+        await MoveAsync([(path, renamed)], renamed);
+        await RefreshAsync();
     }
 
     private async Task MoveAsync(IReadOnlyList<string> paths)
@@ -68,17 +68,13 @@ public sealed partial class OriginalsPage
             $"Move {Describe(paths)}",
             new DialogParameters<MoveDialog> { { d => d.Paths, paths }, { d => d.Start, Folder } });
         if (await GetAnswerAsync(dialog) is not string target) return;
-        await ChangeAsync(
-            () => Library.MoveAsync(paths.Select(path => (path, target + GetName(path)))), $"Moved {Describe(paths)}.");
+        await MoveAsync(paths.Select(path => (path, target + GetName(path))), target);
+        await RefreshAsync();
     }
 
     private async Task DeleteAsync(IReadOnlyList<string> paths)
     {
-        var count = 0;
-        if (!await RunAsync(async () => count = await Library.CountAsync(paths.Where(IsFolder), CountMax + 1))) return;
-        var content = (count > CountMax ? "more than " : "") + Format.Count(Math.Min(count, CountMax), "original");
-        var subject = Describe(paths) + (paths.Any(IsFolder) ? $" with {content}" : "");
-        if (await ConfirmAndDeleteAsync("Delete the selection?", subject, paths)) await RefreshAsync();
+        if (await ConfirmAndDeleteAsync("Delete the selection?", Describe(paths), paths)) await RefreshAsync();
     }
 
     private static string Describe(IReadOnlyList<string> paths) => string.Join(" and ", paths.OrderBy(IsFolder)
@@ -88,13 +84,6 @@ public sealed partial class OriginalsPage
             (false, var count) => Format.Count(count, "original"),
             (true, var count) => $"the {(count == 1 ? "folder" : "folders")} {Format.Abbreviate([.. names])}",
         }));
-
-    // A change that fails can still have affected some of the originals.
-    private async Task ChangeAsync(Func<Task> change, string success)
-    {
-        await RunAsync(change, success);
-        await RefreshAsync();
-    }
 
     private Task RefreshAsync()
     {

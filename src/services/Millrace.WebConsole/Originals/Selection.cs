@@ -8,6 +8,18 @@ internal sealed class Selection
 
     public IReadOnlyCollection<string> Paths => _paths;
 
+    /// <summary>Returns the paths that are not inside a selected folder, as results of a search can be.</summary>
+    public IReadOnlyList<string> GetOutermost()
+    {
+        List<string> outermost = [];
+        foreach (var path in _paths)
+        {
+            var isInside = outermost is [.., [.., '/'] folder] && path.StartsWith(folder, StringComparison.Ordinal);
+            if (!isInside) outermost.Add(path);
+        }
+        return outermost;
+    }
+
     public bool Contains(string path) => _paths.Contains(path);
 
     public void Set(IEnumerable<LibraryEntry> entries, bool isSelected)

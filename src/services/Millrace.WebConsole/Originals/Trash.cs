@@ -15,13 +15,9 @@ internal sealed class Trash(LibraryRequests requests)
     /// <summary>The error code of a restoration whose path has another original.</summary>
     public const string PathInUse = "precondition-failed";
 
-    public static string DescribePeriod(long seconds) => seconds switch
-    {
-        0 => "Off",
-        _ when seconds % 86_400 == 0 => Format.Count(seconds / 86_400, "day"),
-        _ when seconds % 3_600 == 0 => Format.Count(seconds / 3_600, "hour"),
-        _ => Format.Duration(TimeSpan.FromSeconds(seconds)),
-    };
+    private const int PageSize = 1_000;
+
+    public static string DescribePeriod(long seconds) => seconds == 0 ? "Off" : Format.ExactPeriod(seconds);
 
     /// <summary>Returns one page, newest first. It is shorter than the limit only if it is the last page.</summary>
     public async Task<TrashPageDto> ListAsync(TrashFilter filter, int limit, string? cursor = null)
@@ -57,17 +53,32 @@ internal sealed class Trash(LibraryRequests requests)
         }
     }
 
-    /// <summary>Restores an entry. Returns false if its path has another original that may not be replaced.</summary>
-    public async Task<bool> TryRestoreAsync(TrashEntryDto entry, bool overwrite)
+    /// <summary>Returns the entries that hold the previous files of replacements, newest first.</summary>
+    public async Task<List<TrashEntryDto>> FindPreviousAsync(IReadOnlyList<Replacement> replacements)
+    {
+        var missing = replacements.Select(each => (each.Path, each.PreviousSha256)).ToHashSet();
+        var filter = new TrashFilter { Prefix = replacements is [var only] ? only.Path : "" };
+        var (found, cursor) = (new List<TrashEntryDto>(), (string?)null);
+        do
+        {
+            var page = await ListAsync(filter, PageSize, cursor);
+            found.AddRange(page.Entries.Where(entry => missing.Remove((entry.Original.Path, entry.Original.Sha256))));
+            cursor = page.Next;
+        }
+        while (cursor is not null && missing.Count > 0);
+        return found;
+    }
+
+    /// <summary>Restores an entry. Returns null if its path has another original that may not be replaced.</summary>
+    public async Task<OriginalDto?> TryRestoreAsync(TrashEntryDto entry, bool overwrite)
     {
         try
         {
-            await requests.PostAsync<OriginalDto>("restore", new { entry.Id, entry.Original.Path, overwrite });
-            return true;
+            return await requests.PostAsync<OriginalDto>("restore", new { entry.Id, entry.Original.Path, overwrite });
         }
         catch (ApiException error) when (error.Code == PathInUse && !overwrite)
         {
-            return false;
+            return null;
         }
     }
 
@@ -89,10 +100,11 @@ internal sealed class Trash(LibraryRequests requests)
         return new(restored, [.. skipped.DistinctBy(entry => entry.Path)]);
     }
 
-    public async Task DeleteAsync(TrashEntryDto entry)
+    /// <summary>Deletes an entry permanently, and returns the number of deleted files.</summary>
+    public async Task<long> DeleteAsync(TrashEntryDto entry)
     {
         var deletion = await requests.PostAsync<TrashDeletionDto>("empty-trash", new { entry.Id });
-        if (deletion.Deleted > 0) return;
+        if (deletion.Deleted > 0) return deletion.Deleted;
         throw new ApiException(
             404, null, $"Nothing was deleted, because {entry.Original.Path} was restored or deleted in the meantime.");
     }
@@ -111,6 +123,6 @@ internal sealed class Trash(LibraryRequests requests)
         return deleted;
     }
 
-    public Task SetKeepAsync(long keepSeconds) =>
+    public Task<TrashSettingsDto> SetKeepAsync(long keepSeconds) =>
         requests.PostAsync<TrashSettingsDto>("configure-trash", new { keepSeconds });
 }

@@ -56,13 +56,11 @@ public sealed partial class TrashPage
 
     private Task RestoreAsync(TrashEntryDto entry) => ChangeAsync(async () =>
     {
-        if (!await Library.Trash.TryRestoreAsync(entry, overwrite: false))
-        {
-            var text = $"Another image is stored at {entry.Original.Path}. {ReplaceWarning}";
-            if (!await ConfirmAsync("Replace the current image?", text, "Replace")) return;
-            await Library.Trash.TryRestoreAsync(entry, overwrite: true);
-        }
-        Report(new(1, []));
+        var restored = await Library.Trash.TryRestoreAsync(entry, overwrite: false);
+        var text = $"Another image is stored at {entry.Original.Path}. {ReplaceWarning}";
+        if (restored is null && await ConfirmAsync("Replace the current image?", text, "Replace"))
+            restored = await Library.Trash.TryRestoreAsync(entry, overwrite: true);
+        if (restored is not null) Snackbar.Add($"Restored {restored.Path}.", Severity.Success);
     });
 
     private async Task RestoreAllAsync()
@@ -71,7 +69,7 @@ public sealed partial class TrashPage
         var text = $"This restores {Selection}, and its URLs will work again. Each path gets its "
             + (filter.Since is null ? "last version." : $"version of {Format.Time(filter.Since)}.");
         if (await ConfirmAsync("Restore these files?", text, "Restore"))
-            await ChangeAsync(async () => Report(await RestoreAllAsync(filter)));
+            await ChangeAsync(async () => Report(BatchOutcome.From(await RestoreAllAsync(filter))));
     }
 
     // The API replaces several originals only with the versions of a given time.
@@ -80,7 +78,8 @@ public sealed partial class TrashPage
         var first = await Library.Trash.RestoreAllAsync([filter]);
         var conflicts = first.Skipped.Where(entry => entry.Code == Trash.PathInUse).ToList();
         if (conflicts.Count == 0 || filter.Since is null) return first;
-        var text = $"Other images are stored at {DescribeSkipped(conflicts)}. {ReplaceWarning}";
+        var paths = Format.Abbreviate([.. conflicts.Select(entry => entry.Path!)]);
+        var text = $"Other images are stored at {paths}. {ReplaceWarning}";
         if (!await ConfirmAsync("Replace the current images?", text, "Replace")) return first;
         var second = await Library.Trash.RestoreAllAsync([filter], overwrite: true);
         return second with { Restored = first.Restored + second.Restored };
@@ -90,7 +89,7 @@ public sealed partial class TrashPage
     {
         var text = $"This deletes {entry.Original.Path} from the trash. {DeleteWarning}";
         if (await ConfirmAsync("Delete permanently?", text, "Delete"))
-            await ChangeAsync(() => Library.Trash.DeleteAsync(entry), DescribeDeletion(1));
+            await ChangeAsync(async () => ReportDeletion(await Library.Trash.DeleteAsync(entry)));
     }
 
     // The jobs and events of a file outlast its entry in the trash, so no list has to contain the path.
@@ -102,8 +101,12 @@ public sealed partial class TrashPage
             await ConfirmAndEraseAsync(path);
     }
 
-    private static string DescribeDeletion(long count) =>
-        $"Deleted {Format.Count(count, "file")} from the trash. {ErasureText.JobsRemain}";
+    private void ReportDeletion(long count)
+    {
+        if (count == 0) throw ApiException.NoChange("the files have left the trash");
+        var text = $"Deleted {Format.Count(count, "file")} from the trash. {ErasureText.JobsRemain}";
+        Snackbar.Add(text, Severity.Success);
+    }
 
     // Files that arrive while the dialog is open are kept.
     private async Task EmptyAsync()
@@ -112,31 +115,34 @@ public sealed partial class TrashPage
         TrashPageDto? page = null;
         await RunAsync(async () => page = await Library.Trash.ListAsync(filter, 1));
         if (page?.Entries is not [var newest] || !await ConfirmAsync("Delete permanently?", text, "Delete")) return;
-        await ChangeAsync(async () =>
-        {
-            var deleted = await Library.Trash.EmptyAsync(filter with { Until = newest.DeletedAt });
-            if (deleted > 0) Snackbar.Add(DescribeDeletion(deleted), Severity.Success);
-            else Snackbar.Add("Nothing was deleted, because the files have left the trash.", Severity.Error);
-        });
+        var confirmed = filter with { Until = newest.DeletedAt };
+        await ChangeAsync(async () => ReportDeletion(await Library.Trash.EmptyAsync(confirmed)));
     }
 
-    private async Task SetKeepAsync(long current)
+    // The period is read again, because someone else can have extended it since the page was loaded.
+    private async Task SetKeepAsync()
     {
         if (_keepSeconds is not { } seconds) return;
+        var current = 0L;
+        if (!await RunAsync(async () => current = (await Library.Trash.ListAsync(new(), 1)).KeepSeconds)) return;
         var text = seconds == 0
             ? "This deletes every file in the trash, and later deletions cannot be undone."
             : $"Files that have been in the trash for more than {Trash.DescribePeriod(seconds)} are deleted now.";
         text += " " + ErasureText.JobsRemain;
         if (seconds >= current || await ConfirmAsync("Shorten the period?", text, "Shorten"))
-            await ChangeAsync(() => Library.Trash.SetKeepAsync(seconds), "The period was changed.");
+            await ChangeAsync(async () => ReportPeriod((await Library.Trash.SetKeepAsync(seconds)).KeepSeconds));
         _keepSeconds = null;
     }
 
+    private void ReportPeriod(long seconds) => Snackbar.Add(
+        seconds == 0 ? "The trash is off." : $"The trash keeps files for {Trash.DescribePeriod(seconds)}.",
+        Severity.Success);
+
     // The change can make the last deletion's offer to undo it outdated.
-    private async Task ChangeAsync(Func<Task> change, string? success = null)
+    private async Task ChangeAsync(Func<Task> change)
     {
         Undo.Last = null;
-        await RunAsync(change, success);
+        await RunAsync(change);
         await _list.ReloadAsync();
     }
 }

@@ -1,5 +1,3 @@
-using Millrace.Client;
-
 namespace Millrace.WebConsole.Originals;
 
 /// <summary>Keeps the last change of a browser tab that can be undone, while the user opens other pages.</summary>
@@ -21,11 +19,18 @@ internal sealed class UndoState
     public UndoOffer? Focused { get; set; }
 }
 
-/// <summary>A deletion or a replacement that can be undone.</summary>
-/// <param name="RestoreAsync">Restores the entries that the change has added to the trash.</param>
-internal sealed record UndoOffer(
-    string Summary, DateTimeOffset ExpiresAt, Func<Library, Task<RestoreResult>> RestoreAsync)
+/// <summary>A deletion, a replacement or a move that can be undone.</summary>
+internal sealed record UndoOffer(string Summary, Func<Library, Task<BatchOutcome>> UndoAsync)
 {
-    /// <summary>The path of the replaced original, or null after a deletion.</summary>
-    public string? ReplacedPath { get; init; }
+    /// <summary>The time at which the trash drops the files, or null after a move.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+
+    /// <summary>The current path of the original, if exactly one was replaced or moved.</summary>
+    public string? Path { get; init; }
+
+    /// <summary>The path from which that original was moved.</summary>
+    public string? PreviousPath { get; init; }
+
+    /// <summary>The offer that applies again once the original is back at <see cref="PreviousPath"/>.</summary>
+    public UndoOffer? Previous { get; init; }
 }

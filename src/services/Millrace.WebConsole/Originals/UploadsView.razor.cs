@@ -14,6 +14,8 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
     /// <summary>Called when files have been stored: every few seconds, and after the last one.</summary>
     [Parameter] public EventCallback OnStored { get; set; }
 
+    [Inject] private UndoState Undo { get; set; } = null!;
+
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
         try
@@ -38,6 +40,7 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
         {
             _queue = await CallAsync<Queue>("watch", _queue?.Version ?? 0);
             StateHasChanged();
+            if (_queue is { Remaining: 0, Replaced: > 0 }) await RunAsync(() => OfferUndoAsync(_queue.Replaced));
             var isDue = _queue.Remaining == 0 || Time.GetElapsedTime(notifiedAt) >= NotificationInterval;
             if (_queue.Stored == 0 || !isDue) continue;
             await OnStored.InvokeAsync();
@@ -45,12 +48,28 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
         }
     }
 
+    // The script returns the list in parts, because the size of a message is limited.
+    private async Task OfferUndoAsync(int count)
+    {
+        List<Replacement> replacements = [];
+        while (replacements.Count < count && await ReadAsync(replacements.Count) is [_, ..] part)
+            replacements.AddRange(part);
+        Notify("forgetReplacements", replacements.Count);
+        var library = new Library(Session.Edge, Time, Closing);
+        if (replacements.Count > 0) Undo.Last = await library.OfferUndoAsync(replacements);
+
+        Task<Replacement[]> ReadAsync(int start) => CallAsync<Replacement[]>("listReplacements", start);
+    }
+
+    /// <param name="FocalPoints">The number of conflicts whose original has a focal point.</param>
+    /// <param name="Replaced">The number of replacements for which no undo has been offered yet.</param>
     /// <param name="Remaining">The number of files that are waiting or being sent.</param>
     /// <param name="ConflictPaths">The first paths that have another original.</param>
     /// <param name="Failures">The first failures.</param>
     private sealed record Queue(
         long Version, int Total, int Stored, int Skipped, int Remaining, int Conflicts, int Failed, long Bytes,
-        long BytesDone, bool IsRetrying, IReadOnlyList<string> ConflictPaths, IReadOnlyList<Failure> Failures);
+        long BytesDone, bool IsRetrying, IReadOnlyList<string> ConflictPaths, IReadOnlyList<Failure> Failures,
+        int FocalPoints, int Replaced);
 
     private sealed record Failure(string Path, string Error);
 }

@@ -68,9 +68,13 @@ public sealed partial class FocalPointView
     private async Task SaveAsync(FocalPointDto? point)
     {
         if (IsBusy) return;
-        var success = $"The focal point was {(point is null ? "removed" : "saved")}. Publish the new URLs, because "
-            + "browsers keep the images of the old ones.";
-        if (await RunAsync(() => Library.SetFocalPointAsync(Original, point), success)) _draft = null;
+        var isSaved = await ReportAsync(async () =>
+        {
+            var saved = (await Library.SetFocalPointAsync(Original, point)).FocalPoint;
+            return $"The focal point was {(saved is null ? "removed" : "saved")}. Publish the new URLs, because "
+                + "browsers keep the images of the old ones.";
+        });
+        if (isSaved) _draft = null;
         await OnChanged.InvokeAsync();
     }
 }

@@ -44,14 +44,21 @@ public sealed partial class OriginalPage
 
     private async Task RenameAsync(OriginalDto original)
     {
-        if (await PromptAsync("Rename", OriginalsPage.MoveWarning, "Path", original.Path) is { } path)
-            await ChangeAsync(() => Library.MoveAsync([(original.Path, path)]), "The original was renamed.", path);
+        if (await PromptAsync("Rename", OriginalsPage.MoveWarning, "Path", original.Path) is not { } path) return;
+        if (await MoveAsync([(original.Path, path)], path) is [var move])
+            Navigation.NavigateTo(OriginalPaths.GetPage(move.To.Path));
     }
 
     private async Task CopyAsync(OriginalDto original)
     {
-        if (await PromptAsync("Duplicate", "Enter the path of the copy.", "Path", original.Path) is { } path)
-            await ChangeAsync(() => Library.CopyAsync(original.Source, path), "The copy was stored.", path);
+        if (await PromptAsync("Duplicate", "Enter the path of the copy.", "Path", original.Path) is not { } path)
+            return;
+        await ReportAsync(async () =>
+        {
+            var copy = await Library.CopyAsync(original.Source, path);
+            Navigation.NavigateTo(OriginalPaths.GetPage(copy.Path));
+            return $"The copy was stored as {copy.Path}.";
+        });
     }
 
     private async Task DeleteAsync(OriginalDto original)
@@ -62,9 +69,4 @@ public sealed partial class OriginalPage
 
     private Task EraseAsync(OriginalDto original) =>
         ConfirmAndEraseAsync(original.Path, () => Navigation.NavigateTo(Back.Address));
-
-    private async Task ChangeAsync(Func<Task> change, string success, string next)
-    {
-        if (await RunAsync(change, success)) Navigation.NavigateTo(OriginalPaths.GetPage(next));
-    }
 }

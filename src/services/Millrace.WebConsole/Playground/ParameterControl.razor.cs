@@ -30,10 +30,11 @@ public sealed partial class ParameterControl
         ? Name.ToUpperInvariant()
         : char.ToUpperInvariant(Name[0]) + Name[1..].Replace('-', ' ');
 
-    private string Description => Entry.Description + (IsFlag || Choices.Count > 0 ? "" : $" Example: {Example}");
+    private string Description => (Name == "watermark" ? "Draws a text on the image." : Entry.Description)
+        + (IsFlag || Choices.Count > 0 ? "" : $" Example: {Example}");
 
     // The playground sends no second file, so its watermarks are text.
-    private string Example => Name == "watermark" ? "text:Example" : Entry.Example;
+    private string Example => Name == "watermark" ? "© Example" : Entry.Example;
 
     private string Placeholder =>
         Default ?? (Entry.Default.Length <= PlaceholderLengthMax ? Entry.Default : "default");
@@ -49,7 +50,8 @@ public sealed partial class ParameterControl
     private NumberRange? SliderRange =>
         Entry.Range is { } range && range.Max - range.Min <= SliderSpanMax ? range : null;
 
-    private string SliderValue => Value.Length > 0 ? Value : char.IsDigit(Entry.Default[0]) ? Entry.Default : Example;
+    private string SliderValue =>
+        Value.Length > 0 ? Value.Replace(',', '.') : char.IsDigit(Entry.Default[0]) ? Entry.Default : Example;
 
     // A position has no complete list of values, because it can also be a point. Its description lists the names.
     private List<string> GetNamedValues() => Name.EndsWith("gravity", StringComparison.Ordinal)

@@ -30,6 +30,18 @@ public sealed record TransformQuery(string Text)
         return new(string.Join('&', pairs));
     }
 
+    /// <summary>
+    /// Sets a parameter from a text field, which accepts decimal commas, and plain text as a watermark. An invalid
+    /// value stays as it was typed.
+    /// </summary>
+    public TransformQuery WithTyped(string name, string text)
+    {
+        if (text.Length == 0) return With(name, null);
+        string[] readings = name == "watermark" ? ReadWatermark(text) : [text, text.Replace(',', '.')];
+        return readings.Select(value => With(name, value))
+            .FirstOrDefault(query => query.Parse().Error?.Parameter != name, With(name, text));
+    }
+
     /// <summary>Sets the output format, and removes the parameters that the format does not support.</summary>
     public TransformQuery WithFormat(string format) => Choose("format", format);
 
@@ -63,6 +75,13 @@ public sealed record TransformQuery(string Text)
     /// <summary>Returns the text with every character escaped that is not allowed in a URL's query.</summary>
     public string ToEscapedText() => string.Join('&', Split().Select(pair => pair.Split('=')[0]).Select(
         name => $"{Escape(name)}={Escape(Get(name))}"));
+
+    // Valid markup keeps its meaning.
+    private static string[] ReadWatermark(string typed)
+    {
+        var markup = typed.StartsWith(Watermark.Text, StringComparison.Ordinal) ? typed : Watermark.Text + typed;
+        return [markup, markup.Replace("<", "&#60;", StringComparison.Ordinal)];
+    }
 
     private static bool IsNamed(string pair, string name) => pair.StartsWith(name + "=", StringComparison.Ordinal);
 

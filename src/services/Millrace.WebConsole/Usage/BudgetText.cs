@@ -16,6 +16,7 @@ internal static class BudgetText
             : budget.State == "exceeded" ? "New conversions are rejected, and cached images are still served."
             : "At 100%, new conversions will be rejected.";
         var unit = budget.Conversions == 1 ? "conversion" : "conversions";
-        return $"{owner} monthly budget of {Format.Count(budget.Conversions)} {unit} is {used}. {effect}";
+        var advice = isForTenant && budget.Owner != "tenant" ? " Only the operator can change it." : "";
+        return $"{owner} monthly budget of {Format.Count(budget.Conversions)} {unit} is {used}. {effect}{advice}";
     }
 }

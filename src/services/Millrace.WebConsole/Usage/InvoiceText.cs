@@ -27,7 +27,7 @@ internal static class InvoiceText
 
     public static string FormatPrice(this InvoiceItem line, string currency) => line.PriceMicros is not { } micros ? ""
         : Format.Money(micros / 1e6m, currency) + (line.Unit is not { } unit ? " per month"
-            : line.PerUnits > 1 ? $" per {Format.Units(line.PerUnits, unit)}"
+            : line.PerUnits > 1 ? $" per {Format.ExactUnits(line.PerUnits, unit)}"
             : " each");
 
     /// <summary>Returns the dates of a line that covers only a part of its month, and otherwise null.</summary>

@@ -42,16 +42,21 @@ public abstract class ConsoleComponent : ComponentBase, IDisposable
         _closing.Dispose();
     }
 
-    /// <summary>Runs an action that calls the API, shows its outcome, and returns whether it succeeded.</summary>
-    /// <param name="success">The message to show if the action succeeds, or null for none.</param>
-    protected async Task<bool> RunAsync(Func<Task> action, string? success = null)
+    /// <summary>Like <see cref="RunAsync"/>, but shows a message if the change succeeds.</summary>
+    /// <param name="change">
+    /// Returns the message, which it must build from the API's response. It throws if it has changed nothing.
+    /// </param>
+    protected Task<bool> ReportAsync(Func<Task<string>> change) =>
+        RunAsync(async () => Snackbar.Add(await change(), Severity.Success));
+
+    /// <summary>Runs an action that calls the API, shows any error, and returns whether it succeeded.</summary>
+    protected async Task<bool> RunAsync(Func<Task> action)
     {
         _running++;
         StateHasChanged();
         try
         {
             await action();
-            if (success is not null) Snackbar.Add(success, Severity.Success);
             return true;
         }
         catch (ApiException exception)

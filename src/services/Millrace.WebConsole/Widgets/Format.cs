@@ -17,6 +17,25 @@ public static class Format
         return value.ToString(unit > 0 && Math.Abs(value) < 99.95 ? "0.0" : "0", Invariant) + " " + ByteUnits[unit];
     }
 
+    /// <summary>Formats a size of a plan, which is never rounded.</summary>
+    public static string ExactBytes(long bytes)
+    {
+        var (value, unit) = ((decimal)bytes, 0);
+        for (; value >= 1_000; unit++) value /= 1_000;
+        return $"{Exact(value)} {ByteUnits[unit]}";
+    }
+
+    public static string Exact(decimal number) => number.ToString("#,0.############################", Invariant);
+
+    /// <summary>Formats a period in the largest unit that needs no rounding.</summary>
+    public static string ExactPeriod(long seconds) => seconds switch
+    {
+        _ when seconds % TimeSpan.SecondsPerDay == 0 => Count(seconds / TimeSpan.SecondsPerDay, "day"),
+        _ when seconds % TimeSpan.SecondsPerHour == 0 => Count(seconds / TimeSpan.SecondsPerHour, "hour"),
+        _ when seconds % TimeSpan.SecondsPerMinute == 0 => Count(seconds / TimeSpan.SecondsPerMinute, "minute"),
+        _ => Count(seconds, "second"),
+    };
+
     public static string Count(long count) => count.ToString("N0", Invariant);
 
     /// <summary>Formats a number with a noun whose plural ends in s.</summary>
@@ -51,6 +70,10 @@ public static class Format
     /// <summary>Formats a quantity of a billing unit, such as <c>bytes-out</c>.</summary>
     public static string Units(long count, string unit) =>
         unit.Contains("bytes", StringComparison.Ordinal) ? Bytes(count) : Count(count);
+
+    /// <summary>Like <see cref="Units"/>, for a quantity in a price.</summary>
+    public static string ExactUnits(long count, string unit) =>
+        unit.Contains("bytes", StringComparison.Ordinal) ? ExactBytes(count) : Count(count);
 
     /// <summary>Lists the first names, and counts the others.</summary>
     public static string Abbreviate(IReadOnlyList<string> names, int shown = 3) => string.Join(", ", names.Take(shown))
