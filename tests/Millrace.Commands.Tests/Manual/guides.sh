@@ -35,7 +35,10 @@ millrace tenants create --name Acme --plan standard --data data
 ACME_KEY=$(millrace keys create Acme --name web --scopes account --data data --json | jq -r .key)
 export ACME_KEY
 mkdir photos/acme && cp photo.jpg photos/acme/
+millrace keys create Acme --name import --data data --json | jq -r .key >acme.key
+millrace originals upload photo.jpg --key-file acme.key
 run many-tenants
+cmp photo.jpg acme-export/photo.jpg
 for sample in samples/plan.*.json; do millrace plans put sample "$sample" --data data; rm "$sample"; done
 
 # These pages start their own servers.
