@@ -1,6 +1,5 @@
 using CsCheck;
 using Microsoft.AspNetCore.Http;
-using Millrace.Edge.Api.Requests;
 using Millrace.Edge.Jobs;
 using Millrace.Web.Operations;
 

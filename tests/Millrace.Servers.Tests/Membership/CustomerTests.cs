@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text.Json.Nodes;
-using Millrace.Engines;
 using Millrace.Servers.Tests.Proxies;
 using Millrace.Servers.Tests.Serve;
 using Millrace.Testing;
