@@ -66,9 +66,9 @@ def stage(path: str, sources: Path) -> None:
 
 
 def read_sections(page: str) -> Iterator[tuple[str, list[dict[str, object]]]]:
-    """Returns the pages in each section's table."""
+    """Returns the pages in each section's table or list."""
     for section in (ROOT / page).read_text().split("\n## ")[1:]:
-        rows = re.findall(r"^\| \[([^]]+)\]\(([^)]+)\)", section, re.MULTILINE)
+        rows = re.findall(r"^[|-] \[([^]]+)\]\(([^)]+)\)", section, re.MULTILINE)
         yield section.partition("\n")[0], [{title: resolve(page, link)} for title, link in rows]
 
 
