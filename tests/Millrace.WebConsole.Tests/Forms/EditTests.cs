@@ -49,6 +49,7 @@ public sealed class EditTests(ConsoleFixture console)
         var page = tab.Page;
 
         await page.Field("Endpoint name").FillAsync("app");
+        await Expect(page.Field("Endpoint URL")).ToHaveValueAsync("http://127.0.0.1:1025/old");
         await page.Field("Endpoint URL").FillAsync("http://127.0.0.1:1025/new");
         await shop.PutAsync(EndpointPath, new { url = "http://127.0.0.1:1025/old", types });
         await page.Button("Save endpoint").ClickAsync();
