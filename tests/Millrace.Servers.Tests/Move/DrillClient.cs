@@ -37,10 +37,10 @@ internal sealed class DrillClient(string management, params string[] edges) : ID
 
     public void Dispose() => _client.Dispose();
 
-    // These fields describe the installation or the time of the request. A move renews the history ID.
+    // These fields describe the installation or the time of the request. The guide names the first two as changes.
     private static string Normalize(JsonNode json)
     {
-        foreach (var name in (string[])["historyId", "freshness", "regions"])
+        foreach (var name in (string[])["historyId", "publicUrl", "freshness", "regions"])
             (json as JsonObject)?.Remove(name);
         return json.ToJsonString();
     }

@@ -117,6 +117,7 @@ internal sealed class DrillTenant(MoveSite site)
     /// <summary>Submits jobs, whose webhooks cannot be delivered until the move is over.</summary>
     public async Task LeaveWorkAsync(DrillClient api)
     {
+        _notified.Clear();
         _jobs.Add(await SubmitAsync(api, "notified later", Waits));
         _jobs.AddRange(await Task.WhenAll(Enumerable.Range(0, 20).Select(number => SubmitAsync(api, $"{number}"))));
     }
@@ -124,8 +125,6 @@ internal sealed class DrillTenant(MoveSite site)
     /// <summary>Waits for the remaining work, reads everything, uses every URL, and returns what happened.</summary>
     public async Task<List<string>> ObserveAsync(DrillClient api)
     {
-        _notified.Clear();
-        IsListening = true;
         await Wait.UntilAsync(
             () => _jobs.TrueForAll(_notified.ContainsKey), "every job has finished and sent its webhook",
             TimeSpan.FromMinutes(13));
@@ -142,6 +141,7 @@ internal sealed class DrillTenant(MoveSite site)
         await ReadAsync("/v1/originals/signed");
         await ReadAsync("/v1/originals/resumed");
         seen.Add($"repeated job: {await SubmitAsync(api, "finished")}");
+        _notified.Clear();
         return seen;
 
         async Task ReadAsync(string path)

@@ -40,6 +40,7 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         await _site.CreateRegionAsync(broker.Node.Address);
         await CreateHistoryAsync(tenant, receiver.Address);
         await MoveUnderLoadAsync(tenant);
+        tenant.IsListening = true;
 
         await _site.CopyAsync(_site["data"], "stayed");
         File.Delete(_site["stayed/moved-to-region"]);
@@ -153,17 +154,28 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         return roles;
     }
 
+    private async Task<string> BillAsync(string[] periods, (string, string)[] regionSettings)
+    {
+        var report = "";
+        foreach (var command in periods.Select(period => $"--period {period} --out OUT").Prepend("seal"))
+        {
+            await _site.RunAsync(
+                0, ["bill", .. command.Replace("OUT", _site["server"]).Split(' '), "--data", _site["stayed"]]);
+            report += await MoveSite.ExpectAsync(
+                0, _site.StartRole("bill", command.Replace("OUT", _site["moved"]), regionSettings));
+        }
+        return report;
+    }
+
     private async Task CompareInvoicesAsync(string tenant)
     {
         string[] periods = [.. Enumerable.Range(0, 3).Select(months => $"{FirstMonth.AddMonths(months):yyyy-MM}")];
-        foreach (var command in periods.Select(period => $"--period {period} --out OUT").Prepend("seal"))
-        {
-            var (server, region) = await RunAtAsync(FirstMonth.AddMonths(3).AddHours(2), () => Task.FromResult((
-                _site.Start(["bill", .. command.Replace("OUT", _site["server"]).Split(' '), "--data", _site["stayed"]]),
-                _site.StartRole("bill", command.Replace("OUT", _site["moved"])))));
-            await MoveSite.ExpectAsync(0, server);
-            await MoveSite.ExpectAsync(0, region);
-        }
+        await BillAsync(periods[..^1], []);
+
+        // MinIO rejects a clock that is ahead, so the month of the move is billed from a copy of the region's bucket.
+        await _site.DownloadBucketAsync("mirror");
+        (string, string)[] mirror = [("Storage__Kind", "files"), ("Storage__Files__Folder", _site["mirror"])];
+        await RunAtAsync(FirstMonth.AddMonths(3).AddHours(2), () => BillAsync(periods[^1..], mirror));
         var expected = ReadInvoices("server");
         Assert.Equal(periods.Length, expected.Count);
         Assert.All(expected, invoice => Assert.Contains("stored-bytes", invoice));

@@ -1,9 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Options;
+using Millrace.Core.Objects;
 using Millrace.Engines;
 using Millrace.Engines.Minio;
 using Millrace.Sqlite;
+using Millrace.Storage.Files;
 using Millrace.Testing;
 
 namespace Millrace.Servers.Tests.Move;
@@ -98,7 +101,7 @@ internal sealed class MoveSite(MoveEngines engines) : IAsyncDisposable
 
     /// <summary>Starts a role as its systemd unit does. The name of an edge includes its host.</summary>
     /// <param name="arguments">Replaces the role's options.</param>
-    public MillraceProcess StartRole(string name, string arguments = "$OPTIONS")
+    public MillraceProcess StartRole(string name, string arguments = "$OPTIONS", params (string, string)[] variables)
     {
         var role = name.Split('@')[0];
         var host = role switch { "edge" => name.Split('@')[1], "worker" => "w", _ => "m" };
@@ -119,7 +122,7 @@ internal sealed class MoveSite(MoveEngines engines) : IAsyncDisposable
         var script = $"cd \"$1\"; set -a; . etc/{role}.conf; exec \"$0\" {role} {arguments} --settings etc/{role}.json";
         return Track(MillraceProcess.Start(
             "sh", ["-ec", $"{script} {own}", TestFiles.Executable, this[$"hosts/{name}"]],
-            [.. Environment, ("Metering__Recorder", $"{role}-{host}")]));
+            [.. Environment, ("Metering__Recorder", $"{role}-{host}"), .. variables]));
     }
 
     /// <summary>Returns a role's generated JSON settings.</summary>
@@ -130,6 +133,20 @@ internal sealed class MoveSite(MoveEngines engines) : IAsyncDisposable
     public Task<List<string>> ListBucketAsync(string prefix = "") => engines.S3.Paginators
         .ListObjectsV2(new() { BucketName = MoveEngines.Bucket, Prefix = $"{Name}/{prefix}" }).S3Objects
         .Select(each => each.Key[(Name.Length + 1)..]).Where(key => key[0] != '.').ToListAsync(Cancel).AsTask();
+
+    /// <summary>Copies the bucket into a new local object store.</summary>
+    public async Task DownloadBucketAsync(string folder)
+    {
+        var (time, options) = (TimeProvider.System, new FileObjectStoreOptions { Folder = this[folder] });
+        using var store = new FileObjectStore(
+            Options.Create(options), time, () => Guid.CreateVersion7(time.GetUtcNow()));
+        await Parallel.ForEachAsync(await ListBucketAsync(), Cancel, async (key, cancel) =>
+        {
+            using var found = await engines.S3.GetObjectAsync(MoveEngines.Bucket, $"{Name}/{key}", cancel);
+            await store.PutAsync(
+                ObjectKey.Parse(key), found.ResponseStream, found.ContentLength, PutMode.Create, cancel);
+        });
+    }
 
     public Task PutInBucketAsync(string key, string text) => engines.S3.PutObjectAsync(
         new() { BucketName = MoveEngines.Bucket, Key = $"{Name}/{key}", ContentBody = text }, Cancel);
