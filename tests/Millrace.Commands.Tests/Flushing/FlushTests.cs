@@ -94,7 +94,7 @@ public sealed class FlushTests(ShopServer server) : IDisposable
     public Task InitRegion_FlushesItsFiles()
     {
         const string hosts = "edge=a worker=a webhooks=a bill=a queue=a manage=a database=a "
-            + "store=http://store.invalid/pictures ledger=http://ledger.invalid/usage";
+            + "store=https://store.invalid/pictures ledger=https://ledger.invalid/usage";
         return DiskTrace.AssertFlushesAsync(
             Disk.Path, ["init", "region", "--hosts", hosts, "--out", Disk["new/region"]], null,
             ("AWS_ACCESS_KEY_ID", "id"), ("AWS_SECRET_ACCESS_KEY", "key"));
