@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 
@@ -12,7 +13,7 @@ internal sealed class GuardedObjectStore(StoreGuard guard) : IObjectStore
 {
     private const string OriginalsPrefix = "originals/";
 
-    // Most operations share one check per second. Those that decide about an original have their own.
+    // Most operations share one check per second. Those that decide about an original or a job have their own.
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);
 
     private readonly IObjectStore _store = guard.Store;
@@ -78,7 +79,11 @@ internal sealed class GuardedObjectStore(StoreGuard guard) : IObjectStore
     public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) =>
         _store.KeepsVersionsAsync(cancellationToken);
 
-    private static TimeSpan GetAgeMax(ObjectKey missing) => OriginalKeys.IsContent(missing) ? TimeSpan.Zero : AgeMax;
+    private static TimeSpan GetAgeMax(ObjectKey missing) => IsDecisive(missing) ? TimeSpan.Zero : AgeMax;
+
+    // The absence of these objects is reported to a client. Without its first commit, an index is empty.
+    private static bool IsDecisive(ObjectKey key) =>
+        OriginalKeys.IsContent(key) || OriginalKeys.IsFirstCommit(key) || JobObject.Parse(key)?.Part == JobPart.Record;
 
     private Task BeginReadAsync(CancellationToken cancellationToken) =>
         guard.IsOwn ? Task.CompletedTask : guard.RequireAsync(AgeMax, cancellationToken);

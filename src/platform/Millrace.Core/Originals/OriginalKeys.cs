@@ -71,6 +71,9 @@ public static class OriginalKeys
     /// <summary>Returns whether a key is a result of <see cref="Content"/>.</summary>
     public static bool IsContent(ObjectKey key) => key.ToString().Split('/') is ["originals", _, "contents", _];
 
+    public static bool IsFirstCommit(ObjectKey key) =>
+        key.ToString().Split('/') is ["originals", _, "commits", _] && ParseNumber(key) == 1;
+
     /// <summary>Parses the result of <see cref="Change"/>. Returns null for any other key.</summary>
     public static (string Tenant, Guid Id)? ParseChange(ObjectKey key) =>
         GetName(key).Split('.') is [var id, { Length: > 0 } tenant] && Guid.TryParseExact(id, "N", out var parsed)
