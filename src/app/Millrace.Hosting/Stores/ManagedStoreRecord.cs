@@ -9,19 +9,33 @@ namespace Millrace.Hosting.Stores;
 /// <param name="hasOriginalsBucket">Whether the edge has <c>Storage:Originals</c>.</param>
 internal sealed partial class ManagedStoreRecord(
     string kind, bool hasOriginalsBucket, StoreIdFile file, IStoreFeed feed, IdentityReader reader,
-    RegionMembership membership, ILogger<ManagedStoreRecord> log) : IStoreRecord
+    RegionMembership membership, TimeProvider time, ILogger<ManagedStoreRecord> log) : IStoreRecord
 {
+    private const string Accepting =
+        "The store is being accepted. It is used in a few seconds, unless another edge still has the recorded one.";
+
+    private static readonly TimeSpan AcceptanceDelay = StoreWatcher.Interval * 1.5;
+
+    private long? _acceptedAt;
+    private volatile bool _isAccepting;
     private volatile bool _lacksOriginalsBucket;
     private bool _hasRead;
     private bool _isFailing;
 
     public string Acceptance => DescribeAcceptance(reader.Region);
 
-    public string? Refusal => _lacksOriginalsBucket ? DescribeMissingBucket(reader.Region) : null;
+    public string? Refusal
+    {
+        get
+        {
+            if (_lacksOriginalsBucket) return DescribeMissingBucket(reader.Region);
+            return _isAccepting ? Accepting : null;
+        }
+    }
 
     public static string DescribeMissingBucket(string? region) =>
-        "The region's originals are in a bucket, but Storage:Originals is not set. Add that section. To leave them "
-        + $"behind, {DescribeAcceptance(region)}.";
+        "The region's originals are in a bucket, but Storage:Originals is not set. Edges, management and billing need "
+        + $"that section. To leave the originals behind, {DescribeAcceptance(region)}.";
 
     public static string DescribeAcceptance(string? region) =>
         $"run 'millrace regions accept-store {region ?? RegionNames.Default}'";
@@ -40,7 +54,7 @@ internal sealed partial class ManagedStoreRecord(
         catch (IdentityFeedException exception)
         {
             if (!_isFailing) LogUnread(exception.Message);
-            _isFailing = true;
+            (_isFailing, _isAccepting) = (true, false);
             if (identity.Expected is null) await AssumeAsync(identity, store, cancellationToken);
         }
     }
@@ -52,6 +66,7 @@ internal sealed partial class ManagedStoreRecord(
         var ids = await feed.ReadAsync(reader, cancellationToken);
         NoteOriginalsBucket(isRecorded: ids.GetValueOrDefault(StoreKinds.Originals) is { Length: > 0 });
         var id = ids.GetValueOrDefault(kind);
+        if (MustWait(isAccepted: id == StoreProtocol.Accepted, identity)) return null;
         if (id == StoreProtocol.Accepted) return await OfferAsync(await CreateAsync());
         if (id is not null) return id;
         if (identity.Expected is not { } expected)
@@ -72,7 +87,16 @@ internal sealed partial class ManagedStoreRecord(
             (await feed.OfferAsync(reader, kind, offered, cancellationToken)).GetValueOrDefault(kind);
     }
 
-    // An edge that was already running when the bucket was added continues until its own restart.
+    // An edge that still has the recorded store records it again first, so that a misconfigured one does not decide.
+    private bool MustWait(bool isAccepted, StoreIdentity identity)
+    {
+        _acceptedAt = isAccepted ? _acceptedAt ?? time.GetTimestamp() : null;
+        var hasRecordedStore = identity is { IsRecorded: true, IsOwn: true };
+        _isAccepting = _acceptedAt is { } start && !hasRecordedStore && time.GetElapsedTime(start) < AcceptanceDelay;
+        return _isAccepting;
+    }
+
+    // An edge that was already running when the bucket was added continues to serve the originals that it has.
     private void NoteOriginalsBucket(bool isRecorded)
     {
         if (!_hasRead || !isRecorded) _lacksOriginalsBucket = isRecorded && !hasOriginalsBucket;

@@ -14,9 +14,10 @@ internal sealed partial class StoreWatcher(
     StoreGuard guard, TimeProvider time, ILogger<StoreWatcher> log, RegionMembership? membership = null)
     : BackgroundService, IReadinessCheck
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
     private const int QuickRounds = 5;
     private static readonly TimeSpan QuickInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromSeconds(10);
 
     private readonly TaskCompletionSource _attempted = new(TaskCreationOptions.RunContinuationsAsynchronously);
