@@ -14,6 +14,9 @@ internal sealed class MemoryPurgeFeed : IPurgeFeed
     /// <summary>The IDs of the readers that cannot reach the feed.</summary>
     public IReadOnlyList<string> CutOff { get; set; } = [];
 
+    /// <summary>What those readers get.</summary>
+    public IdentityFeedException Failure { get; set; } = new("The management service is down.");
+
     /// <summary>Adds a purge and returns its position.</summary>
     public long Add(PurgeScope? scope, bool isLocal = false)
     {
@@ -27,7 +30,7 @@ internal sealed class MemoryPurgeFeed : IPurgeFeed
     public ValueTask<PurgePage> GetPurgesAsync(
         IdentityReader reader, long after, TimeSpan wait, CancellationToken cancellationToken)
     {
-        if (CutOff.Contains(reader.Id)) throw new IdentityFeedException("The management service is down.");
+        if (CutOff.Contains(reader.Id)) throw Failure;
         lock (_lock)
         {
             var rest = _purges.FindAll(purge => purge.Position > after);

@@ -1,6 +1,7 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Erasure;
+using Millrace.Edge.Tasks;
 using Millrace.Edge.Tests.Originals;
 using Millrace.Originals;
 using static Millrace.Edge.Tests.Erasure.ErasureSteps;
@@ -39,6 +40,25 @@ public sealed class InterruptedErasureTests
 
         Assert.Empty(await edge.FindResultsAsync(1));
         Assert.Empty(edge.Server.FindImages(1));
+    }
+
+    // That happens if an edge stops during a run, or if two edges run the same task.
+    [Fact]
+    public async Task Erasure_WhoseProgressIsNotStored_StillCountsEverything()
+    {
+        await using var edge = await ErasureEdge.StartAsync();
+        await edge.UploadAsync(Seller + "a.png", 1, Private);
+        var id = await edge.AcceptAsync(Seller);
+        var list = edge.Server.Get<TaskList>();
+        var task = await list.ListAsync(Cancel).SingleAsync(each => each.Kind == TaskKinds.Erasure, Cancel);
+        var handler = edge.Server.Get<IEnumerable<ITaskHandler>>().OfType<ErasureHandler>().Single();
+        edge.Store.IsBackedUp = true;
+        await handler.RunAsync([(await list.ReadAsync(task, Cancel))!], Cancel);
+        edge.Store.IsBackedUp = false;
+
+        var result = await edge.FinishAsync(id);
+
+        Assert.Equal((1, 1), (result.Originals, result.Events));
     }
 
     /// <summary>Does what an erasure has done when it is killed before its purge.</summary>

@@ -18,6 +18,9 @@ internal sealed class InterruptedStore(IObjectStore store) : IObjectStore
 
     public bool KeepsVersions { get; set; }
 
+    /// <summary>Whether a backup keeps the store from being scrubbed.</summary>
+    public bool IsBackedUp { get; set; }
+
     public void Interrupt(int call) => (_calls, FailsFrom) = (0, call);
 
     public void Heal() => FailsFrom = int.MaxValue;
@@ -46,7 +49,7 @@ internal sealed class InterruptedStore(IObjectStore store) : IObjectStore
     });
 
     public Task<bool> TryScrubAsync(CancellationToken cancellationToken) =>
-        CallAsync(() => Task.FromResult(Interlocked.Increment(ref _scrubs) > 0));
+        CallAsync(() => Task.FromResult(!IsBackedUp && Interlocked.Increment(ref _scrubs) > 0));
 
     public Task<bool> KeepsVersionsAsync(CancellationToken cancellationToken) => Task.FromResult(KeepsVersions);
 

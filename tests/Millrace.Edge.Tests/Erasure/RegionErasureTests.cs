@@ -69,6 +69,19 @@ public sealed class RegionErasureTests : IDisposable
     }
 
     [Fact]
+    public async Task Erasure_OnAnEdgeWithARetiredCredential_NamesThatCause()
+    {
+        await using var edge = await StartEdgeAsync("a");
+        await edge.PutAsync(Photo, 1);
+        _purges.Failure = new("The credential was retired.") { IsCredentialRejected = true };
+        _purges.CutOff = ["a"];
+
+        var reply = await edge.AskAsync();
+
+        Assert.Contains("the edge a, whose feed credential", reply.GetWaitingFor(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Erasure_WithTwoRegions_IsCompleteOnlyWhenBothAre()
     {
         var (inEu, inUs) = (new Regions("eu"), new Regions("us"));

@@ -36,8 +36,10 @@ public sealed class SharedWorkTests : IAsyncLifetime
             Server.Store.Set(JobKeys.Source(KeyServer.Tenant, Guid.CreateVersion7(later)), [1]);
         var gets = Server.Store.Gets;
 
-        foreach (var id in ids)
-            Assert.Equal(new ErasureDto(1, 0, Jobs: 1, Events: 1, 0, Complete: true), await _edge.FinishAsync(id));
+        await _edge.RunOnceAsync();
+
+        var results = await Task.WhenAll(ids.Select(id => Server.Get<ErasureRecords>().ReadResultAsync(id, Cancel)));
+        Assert.All(results, result => Assert.Equal(new(1, 0, Jobs: 1, Events: 1, 0, Complete: true), result));
 
         // A job without a record needs two reads.
         Assert.InRange(Server.Store.Gets - gets, 2 * others, 3 * others);

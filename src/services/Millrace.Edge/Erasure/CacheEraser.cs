@@ -41,6 +41,10 @@ internal sealed class CacheEraser(
             // Until now, the shared cache could refill this edge, whose history may lack the purges.
             return await PurgeOwnAsync(local);
         }
+        catch (IdentityFeedException exception) when (exception.IsCredentialRejected)
+        {
+            return $"the edge {reader?.Id}, whose feed credential the management service rejects";
+        }
         catch (IdentityFeedException)
         {
             return Management;

@@ -24,7 +24,7 @@ internal sealed record ErasureDto(
 
     public static ErasureDto Waiting(string waitingFor) => Nothing with { WaitingFor = waitingFor };
 
-    /// <summary>Combines the complete parts of two regions.</summary>
+    /// <summary>Combines two complete parts, such as those of two regions.</summary>
     public ErasureDto Add(ErasureDto other) => new(
         Originals + other.Originals, TrashEntries + other.TrashEntries, Jobs + other.Jobs, Events + other.Events,
         Uploads + other.Uploads, Complete: true)

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Millrace.Core.Objects;
 using Millrace.Core.Retries;
 using Millrace.Edge.Jobs;
+using Millrace.Edge.Originals;
 using Millrace.Edge.Tasks;
 using Millrace.Originals;
 
@@ -50,6 +51,10 @@ internal sealed partial class ErasureHandler(
             LogFailed(run.Tenant, exception.Message);
             erasures.ForEach(erasure => erasure.Obstacle = FailingStore);
         }
+        finally
+        {
+            await run.SaveCountsAsync();
+        }
         return await Task.WhenAll(erasures.Select(erasure => ScheduleAsync(erasure, cancellationToken)));
     }
 
@@ -64,6 +69,7 @@ internal sealed partial class ErasureHandler(
         await run.ForEachAsync(run.In(ErasureStage.Accepted), erasure => BeginAsync(erasure, run.Canceled));
         await files.RunAsync(run);
         await search.RunAsync(run);
+        await run.SaveCountsAsync();
         await run.ForEachAsync(run.In(ErasureStage.Jobs), erasure => EraseJobsAsync(erasure, run.Canceled));
         await ScrubAsync(run);
     }
@@ -103,7 +109,8 @@ internal sealed partial class ErasureHandler(
         await run.ForEachAsync(erasures.FindAll(erasure => erasure.Obstacle is null), async erasure =>
         {
             var keepsVersions = erasure.GetLibraries(libraries).Any(versioned.Contains);
-            var result = erasure.Counts with { Complete = true, VersionsRemain = keepsVersions ? true : null };
+            var counts = erasure.Counts.Add(await records.SumCountsAsync(erasure.Id, run.Canceled));
+            var result = counts with { VersionsRemain = keepsVersions ? true : null };
             await records.CompleteAsync(erasure.Id, result, run.Canceled);
             if (!erasure.IsDryRun) LogComplete(erasure.Id.Cursor, run.Tenant);
             erasure.Stage = ErasureStage.Complete;

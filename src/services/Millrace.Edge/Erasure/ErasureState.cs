@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Millrace.Edge.Tasks;
 using Millrace.Originals;
+using static Millrace.Edge.Erasure.ErasureDto;
 
 namespace Millrace.Edge.Erasure;
 
@@ -47,7 +48,14 @@ internal sealed class ErasureState
     /// <summary>The jobs that have been found, but could not be erased yet.</summary>
     public List<Guid> Jobs { get; init; } = [];
 
-    public ErasureDto Counts { get; set; } = ErasureDto.Nothing;
+    /// <summary>What a repeated run would find again: the running jobs, or all that a dry run has found.</summary>
+    public ErasureDto Counts { get; set; } = Nothing;
+
+    /// <summary>What this run has erased. It is stored separately, because a run's state can be discarded.</summary>
+    [JsonIgnore] public ErasureDto Erased { get; private set; } = Nothing;
+
+    /// <summary>The number of removed files, which only shows the progress.</summary>
+    public int Files { get; set; }
 
     /// <summary>The number of consecutive runs that have ended with an <see cref="Obstacle"/>.</summary>
     public int Waits { get; set; }
@@ -63,8 +71,7 @@ internal sealed class ErasureState
     {
         ErasureStage.Accepted => "its turn",
         ErasureStage.Files when IsDryRun => "the count of the files",
-        ErasureStage.Files => FormattableString.Invariant(
-            $"the removal of the files ({Counts.Originals + Counts.TrashEntries:N0} so far)"),
+        ErasureStage.Files => FormattableString.Invariant($"the removal of the files ({Files:N0} so far)"),
         ErasureStage.Search => "the search for jobs and upload events",
         _ => "the removal of the last fragments",
     };
@@ -75,9 +82,11 @@ internal sealed class ErasureState
     public IEnumerable<OriginalLibrary> GetLibraries(OriginalLibraries libraries) =>
         SkipsSharedStore ? [libraries.All[0]] : libraries.All;
 
-    public void Count(ErasedFile file) => Counts = file.TrashId is null
-        ? Counts with { Originals = Counts.Originals + 1 }
-        : Counts with { TrashEntries = Counts.TrashEntries + 1 };
+    public void Count(ErasedFile file)
+    {
+        Files++;
+        Add(file.TrashId is null ? Nothing with { Originals = 1 } : Nothing with { TrashEntries = 1 });
+    }
 
     /// <summary>Counts a job or an event. This method is thread-safe.</summary>
     /// <param name="job">The ID of the job, or null for an event.</param>
@@ -88,17 +97,31 @@ internal sealed class ErasureState
         {
             // A page is repeated after a failure.
             if (job is { } known && Jobs.Contains(known)) return;
-            if (isRunning) Jobs.Add(job!.Value);
-            Counts = job is null ? Counts with { Events = Counts.Events + 1 } : Counts with { Jobs = Counts.Jobs + 1 };
+            if (!isRunning)
+            {
+                Add(job is null ? Nothing with { Events = 1 } : Nothing with { Jobs = 1 });
+                return;
+            }
+            Jobs.Add(job!.Value);
+            Counts = Counts with { Jobs = Counts.Jobs + 1 };
         }
     }
 
-    /// <summary>Counts a temporary upload. This method is thread-safe.</summary>
-    public void CountUpload()
+    /// <summary>Counts unfinished or temporary uploads. This method is thread-safe.</summary>
+    public void CountUploads(int count)
     {
-        lock (Jobs) Counts = Counts with { Uploads = Counts.Uploads + 1 };
+        if (count > 0) Add(Nothing with { Uploads = count });
     }
 
     public DurableTask ToTask() =>
         new(TaskKinds.Erasure, Id.Tenant, Id.Task) { State = JsonSerializer.Serialize(this, ApiJson.Options) };
+
+    private void Add(ErasureDto found)
+    {
+        lock (Jobs)
+        {
+            if (IsDryRun) Counts = Counts.Add(found);
+            else Erased = Erased.Add(found);
+        }
+    }
 }

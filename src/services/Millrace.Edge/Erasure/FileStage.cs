@@ -29,6 +29,7 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
         await run.ForEachAsync(run.In(ErasureStage.Files).Where(each => each.IsDryRun), each => CountAsync(run, each));
         var steps = run.In(ErasureStage.Files).ConvertAll(erasure => new Step(erasure));
         await run.ForEachAsync(steps, step => RemoveAsync(run, step));
+        await run.SaveCountsAsync();
         steps.RemoveAll(step => step.Erasure.Stage == ErasureStage.Complete);
         if (steps.Count == 0) return;
         var last = steps.FindAll(step => !step.HasMore);
@@ -53,7 +54,7 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
             await foreach (var file in selection.ListAsync(library, run.Tenant, run.Canceled)) erasure.Count(file);
             var uploads = await library.Unfinished.ListAsync(run.Tenant, run.Canceled)
                 .CountAsync(upload => selection.Matches(upload.Path), run.Canceled);
-            erasure.Counts = erasure.Counts with { Uploads = erasure.Counts.Uploads + uploads };
+            erasure.CountUploads(uploads);
         }
         erasure.Stage = ErasureStage.Search;
     }
@@ -80,7 +81,8 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
 
         async Task RemoveAsync(ErasureJournal journal, ErasureBatch batch)
         {
-            foreach (var file in await journal.RemoveAsync(batch, run.Canceled)) erasure.Count(file);
+            // A shutdown would otherwise lose the count of files that have left the index.
+            foreach (var file in await journal.RemoveAsync(batch, CancellationToken.None)) erasure.Count(file);
             step.Batches.Add((journal, batch));
             step.Purges.AddRange(batch.Files.SelectMany(file => GetPurges(run.Tenant, file.Original)));
         }
@@ -111,7 +113,7 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
         {
             if (erasure.Selection is not { } selection) continue;
             var uploads = await library.Unfinished.DeleteAsync(run.Tenant, selection.Matches, run.Canceled);
-            erasure.Counts = erasure.Counts with { Uploads = erasure.Counts.Uploads + uploads };
+            erasure.CountUploads(uploads);
         }
         erasure.Stage = ErasureStage.Search;
     }

@@ -120,7 +120,7 @@ internal sealed class SearchStage(
             else if (job is null) await events.EraseAsync(run.Tenant, match.Key, run.Canceled);
             else isRunning = !await jobs.TryEraseAsync(run.Tenant, job.Value, run.Canceled);
         }
-        if (IsUpload(match.Key)) erasures.ForEach(erasure => erasure.CountUpload());
+        if (IsUpload(match.Key)) erasures.ForEach(erasure => erasure.CountUploads(1));
         else erasures.ForEach(erasure => erasure.Count(job, isRunning && !erasure.IsDryRun));
     }
 
