@@ -7,7 +7,9 @@ namespace Millrace.Originals;
 /// <summary>Selects the store that contains a tenant's originals. Thread-safe.</summary>
 /// <param name="store">The region's own object store.</param>
 /// <param name="shared">The store that regions share, or null if there is none.</param>
-public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, SharedOriginalsStore? shared = null)
+/// <param name="coverage">Null if no other process can have different stores.</param>
+public sealed class OriginalLibraries(
+    IObjectStore store, TimeProvider time, SharedOriginalsStore? shared = null, IStoreCoverage? coverage = null)
 {
     private readonly OriginalLibrary _own = new(store, time);
     private readonly OriginalLibrary? _shared = shared is null ? null : new(shared.Store, time);
@@ -21,9 +23,9 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
     /// <summary>Returns a tenant's originals, whether or not they have been moved to the shared library.</summary>
     public TenantOriginals Open(in Caller caller)
     {
-        if (Select(caller) == _own) return new(caller.Tenant, _own, previous: null);
+        if (Select(caller) == _own) return new(caller.Tenant, _own, previous: null, coverage);
         var previous = LazyInitializer.EnsureInitialized(ref _previous, () => new(_own, _shared!));
-        return new(caller.Tenant, _shared!, previous);
+        return new(caller.Tenant, _shared!, previous, coverage);
     }
 
     /// <summary>
@@ -49,9 +51,7 @@ public sealed class OriginalLibraries(IObjectStore store, TimeProvider time, Sha
     /// <exception cref="ObjectStoreException">The region's own store failed.</exception>
     public async Task MarkSharingAsync(CancellationToken cancellationToken)
     {
-        var marker = SharedOriginalsStore.Marker;
-        if (_shared is null || await store.HeadAsync(marker, cancellationToken) is not null) return;
-        await store.PutAsync(marker, ReadOnlyMemory<byte>.Empty, PutMode.Create, cancellationToken);
+        if (_shared is not null) await SharedOriginalsStore.MarkAsync(store, cancellationToken);
     }
 
     /// <summary>Returns <see cref="All"/>, or only the shared library if both are in the same store.</summary>
@@ -75,4 +75,13 @@ public sealed record SharedOriginalsStore(IObjectStore Store, string Region)
     /// shared originals if its settings lacked that store.
     /// </summary>
     public static ObjectKey Marker { get; } = ObjectKey.Parse("original-store-shared");
+
+    /// <summary>Stores <see cref="Marker"/> in a region's own store. Returns the marker if it was there.</summary>
+    /// <exception cref="ObjectStoreException">The store failed.</exception>
+    public static async Task<ObjectHead?> MarkAsync(IObjectStore own, CancellationToken cancellationToken)
+    {
+        var found = await own.HeadAsync(Marker, cancellationToken);
+        if (found is null) await own.PutAsync(Marker, ReadOnlyMemory<byte>.Empty, PutMode.Create, cancellationToken);
+        return found;
+    }
 }

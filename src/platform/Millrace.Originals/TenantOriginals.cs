@@ -21,9 +21,11 @@ public sealed class TenantOriginals
     private readonly string _tenant;
     private readonly OriginalLibrary _current;
     private readonly PreviousLibrary? _previous;
+    private readonly IStoreCoverage? _coverage;
 
-    internal TenantOriginals(string tenant, OriginalLibrary current, PreviousLibrary? previous) =>
-        (_tenant, _current, _previous) = (tenant, current, previous);
+    internal TenantOriginals(
+        string tenant, OriginalLibrary current, PreviousLibrary? previous, IStoreCoverage? coverage) =>
+        (_tenant, _current, _previous, _coverage) = (tenant, current, previous, coverage);
 
     /// <inheritdoc cref="PreviousLibrary.HasFilesAsync"/>
     public async ValueTask<bool> HasUnmovedAsync(CancellationToken cancellationToken) =>
@@ -56,6 +58,7 @@ public sealed class TenantOriginals
     /// <summary>Returns a page of the originals. It can be empty although more pages follow.</summary>
     public async Task<OriginalPage> ListAsync(OriginalQuery query, CancellationToken cancellationToken)
     {
+        await RequireAllStoresAsync(cancellationToken);
         if (await FindPreviousAsync(cancellationToken) is not { } previous)
             return await _current.ListAsync(_tenant, query, cancellationToken);
         var old = await previous.Library.ListAsync(_tenant, query, cancellationToken);
@@ -67,6 +70,7 @@ public sealed class TenantOriginals
     public async Task<WriteTarget> PrepareWriteAsync(string path, WriteConditions conditions)
     {
         var none = CancellationToken.None;
+        await RequireAllStoresAsync(none);
         if (await FindPreviousAsync(none) is not { } previous) return new(_current, conditions);
         await previous.PrepareTrashAsync(_tenant);
         if (await previous.Library.FindAsync(_tenant, path, none) is { } old)
@@ -97,6 +101,7 @@ public sealed class TenantOriginals
     /// <summary>Returns a page of the trash.</summary>
     public async Task<TrashPage> ListTrashAsync(TrashQuery query, CancellationToken cancellationToken)
     {
+        await RequireAllStoresAsync(cancellationToken);
         if (await FindPreviousAsync(cancellationToken) is not { } previous)
             return await _current.Trash.ListAsync(_tenant, query, cancellationToken);
         var old = await previous.Library.Trash.ListAsync(_tenant, query, cancellationToken);
@@ -126,10 +131,16 @@ public sealed class TenantOriginals
     }
 
     /// <summary>Lists the trashes, in the order in which a deletion must reach them.</summary>
-    public async Task<IReadOnlyList<OriginalTrash>> ListTrashesAsync(CancellationToken cancellationToken) =>
-        await FindPreviousAsync(cancellationToken) is { } previous
+    public async Task<IReadOnlyList<OriginalTrash>> ListTrashesAsync(CancellationToken cancellationToken)
+    {
+        await RequireAllStoresAsync(cancellationToken);
+        return await FindPreviousAsync(cancellationToken) is { } previous
             ? [previous.Library.Trash, _current.Trash]
             : [_current.Trash];
+    }
+
+    private ValueTask RequireAllStoresAsync(CancellationToken cancellationToken) =>
+        _coverage?.RequireAsync(cancellationToken) ?? ValueTask.CompletedTask;
 
     private async ValueTask<PreviousLibrary?> FindPreviousAsync(CancellationToken cancellationToken) =>
         _previous is not null && await _previous.HasFilesAsync(_tenant, cancellationToken) ? _previous : null;
@@ -148,7 +159,11 @@ public sealed class TenantOriginals
         {
             unmoved = new(previous.Library, old);
         }
-        if (await find(_current) is not { } current) return unmoved;
+        if (await find(_current) is not { } current)
+        {
+            if (unmoved is null) await RequireAllStoresAsync(cancellationToken);
+            return unmoved;
+        }
         var isOnlyExactMatch = unmoved is not null && unmoved.Stored.Path == path && current.Path != path;
         return isOnlyExactMatch ? unmoved : new(_current, current);
     }

@@ -75,6 +75,15 @@ public sealed class RegionStoreTests(SingleBroker broker, BucketServerTests.Buck
         var foreign = await _region.StartRoleAsync("edge-3", [.. _region.SharedOriginals, .. _region.Use("foreign")]);
         await UntilRefusingAsync(foreign);
         Assert.Equal(503, (await GetAsync(foreign, LocallyReady)).Status);
+
+        // The wrong edge notices the acceptance first, and must not decide.
+        foreach (var edge in (MillraceProcess[])[one, two]) edge.Signal(Signals.Stop);
+        await _region.AdministerAsync("regions", "accept-store", "eu");
+        await UntilAsync([foreign], answer => answer.Text.Contains("is being accepted", StringComparison.Ordinal));
+        foreach (var edge in (MillraceProcess[])[one, two]) edge.Signal(Signals.Continue);
+        await _region.UntilRecordedAsync(2);
+        await UntilRefusingAsync(foreign);
+        Assert.Equal((200, 200), (await DownloadAsync(one, "a"), await DownloadAsync(two, "a")));
         await _region.StopAsync("edge-3");
         Assert.Equal(["store-identity"], await _region.ListAsync("foreign"));
 
@@ -91,14 +100,19 @@ public sealed class RegionStoreTests(SingleBroker broker, BucketServerTests.Buck
     }
 
     [Fact]
-    public async Task Erasure_WhileOriginalsMoveToABucket_WaitsForAnEdgeThatHasIt()
+    public async Task Edge_WhileOriginalsMoveToABucket_ClaimsNothingAboutThoseThatItCannotSee()
     {
         var (_, outdated, _) = await StartRegionAsync();
+        Assert.Equal((201, 404), (await UploadAsync(outdated, "old"), await DownloadAsync(outdated, "folder/a")));
         await _region.StopAsync("edge-1");
         var current = await _region.StartRoleAsync("edge-1", _region.SharedOriginals);
-        await _region.UntilRecordedAsync(2);
         await UntilReadyAsync(current);
         Assert.Equal(201, await UploadAsync(current, "folder/a"));
+
+        Assert.Equal((200, 503), (await DownloadAsync(outdated, "old"), await DownloadAsync(outdated, "folder/a")));
+        Assert.Equal((503, 503), (await UploadAsync(outdated, "folder/a"), (await GetAsync(outdated, Listing)).Status));
+        Assert.Equal(503, (await SendAsync(HttpMethod.Delete, $"{outdated.Url}{Listing}/folder/a", null)).Status);
+        await _region.UntilRecordedAsync(2);
         await _region.StopAsync("edge-1");
         Assert.Equal(1, (await _region.RunDoctorAsync()).ExitCode);
 

@@ -43,7 +43,6 @@ public static class ErasureComposition
     public static IServiceCollection AddEdgeErasure(this IServiceCollection services)
     {
         services.AddSingleton<CacheEraser>().AddSingleton<PurgeReceipts>().AddSingleton<UpgradeMark>();
-        services.AddSingleton<MissingBucket>();
         services.AddSingleton<ErasureRecords>().AddSingleton<ErasureRequests>().AddSingleton<RegionErasureClient>();
         services.AddSingleton<FileStage>().AddSingleton<SearchStage>().AddSingleton<JobFiles>();
         services.AddSingleton<ITaskHandler, ErasureHandler>().AddSingleton<ITaskHandler, TenantEraser>();

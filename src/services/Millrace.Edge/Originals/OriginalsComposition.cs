@@ -22,6 +22,8 @@ public static class OriginalsComposition
     public static IServiceCollection AddEdgeOriginals(this IServiceCollection services)
     {
         services.AddSingleton<OriginalLibraries>().AddSingleton<OriginalUploader>().AddSingleton<UploadTokens>();
+        services.AddSingleton<MissingBucket>();
+        services.AddSingleton<IStoreCoverage>(provider => provider.GetRequiredService<MissingBucket>());
         services.AddSingleton<OriginalEndpoint>().AddSingleton<OriginalListEndpoint>().AddSingleton<OriginalWriter>();
         services.AddSingleton<SignUploadEndpoint>().AddSingleton<SignedUploadEndpoint>();
         services.AddSingleton<UploadAuthorizer>().AddSingleton<TusEndpoint>().AddSingleton<TusReceiver>();
