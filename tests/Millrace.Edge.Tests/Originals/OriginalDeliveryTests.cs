@@ -50,9 +50,11 @@ public sealed class OriginalDeliveryTests : IDisposable
         Assert.Equal(1, (await reader.ViewAsync("a.png")).Version);
 
         await writer.PutAsync("a.png", 2);
+        await writer.PutAsync("uncached.png", 3);
 
         Assert.Equal(2, (await reader.ViewAsync("a.png")).Version);
         writer.Store.Failure = new StoreFailure(0, Happens: false, Lasts: true);
+        Assert.Equal("503 store-unavailable", (await reader.ViewAsync("uncached.png")).Outcome);
         Assert.Equal(2, (await reader.ViewAsync("a.png")).Version);
         Assert.Equal("503 store-unavailable", (await reader.ViewAsync("b.png")).Outcome);
         Assert.Equal("503 store-unavailable", (await writer.PutAsync("b.png", 1)).Outcome);

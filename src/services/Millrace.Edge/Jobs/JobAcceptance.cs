@@ -261,7 +261,7 @@ internal sealed partial class JobAcceptance(
 
     private Problem ToProblem(Exception exception, Guid id)
     {
-        LogNotAccepted(id, exception);
+        LogNotAccepted(id, exception.Message, exception is ObjectStoreException ? null : exception);
         if (exception is QueueFailedException) return CreateQueueProblem(ProblemKinds.QueueUnavailable);
         if (OriginalProblems.FromLastingFailure(exception) is { } lasting) return lasting;
         var kind = exception switch
@@ -290,8 +290,8 @@ internal sealed partial class JobAcceptance(
     private sealed class QueueFailedException(Exception inner)
         : IOException("Could not add the job to the queue.", inner);
 
-    [LoggerMessage(3050, LogLevel.Warning, "Could not accept job {Job}.")]
-    private partial void LogNotAccepted(Guid job, Exception exception);
+    [LoggerMessage(3050, LogLevel.Warning, "Could not accept job {Job}. {Reason}")]
+    private partial void LogNotAccepted(Guid job, string reason, Exception? exception);
 
     [LoggerMessage(
         3051, LogLevel.Warning,

@@ -177,13 +177,14 @@ internal sealed partial class TaskRunner : BackgroundService
         }
         catch (Exception exception)
         {
-            if (isLogged && !_stopping.IsCancellationRequested) LogFailed(kind, exception);
+            var unexpected = exception is ObjectStoreException ? null : exception;
+            if (isLogged && !_stopping.IsCancellationRequested) LogFailed(kind, exception.Message, unexpected);
             return false;
         }
     }
 
-    [LoggerMessage(3230, LogLevel.Warning, "Background tasks ({Kind}) failed. The edges will try again.")]
-    private partial void LogFailed(string kind, Exception exception);
+    [LoggerMessage(3230, LogLevel.Warning, "Background tasks ({Kind}) failed. The edges will try again. {Reason}")]
+    private partial void LogFailed(string kind, string reason, Exception? exception);
 
     /// <param name="Id">Null if the run has all of the tenant's tasks of its kind.</param>
     private readonly record struct RunKey(string Kind, string Tenant, Guid? Id);

@@ -45,7 +45,7 @@ internal sealed partial class ApiErrorHandler(
         }
         catch (Exception e) when (!context.Response.HasStarted && IsStoreFailure(e))
         {
-            LogStoreAway(context.TraceIdentifier, e);
+            LogStoreAway(context.TraceIdentifier, e.Message);
             await RejectAsync(context, kind, OriginalProblems.FromLastingFailure(e) ?? StoreUnavailable);
         }
     }
@@ -63,6 +63,6 @@ internal sealed partial class ApiErrorHandler(
     [LoggerMessage(3053, LogLevel.Debug, "Request {Request} was rejected with {Code}.")]
     private partial void LogRefused(string code, string request);
 
-    [LoggerMessage(3054, LogLevel.Warning, "Request {Request} failed in the object store.")]
-    private partial void LogStoreAway(string request, Exception exception);
+    [LoggerMessage(3054, LogLevel.Warning, "Request {Request} failed in the object store. {Reason}")]
+    private partial void LogStoreAway(string request, string reason);
 }

@@ -124,8 +124,9 @@ internal sealed partial class ImageSources(
         }
         catch (Exception exception) when (exception is IOException || ContentDecoder.IsFailure(exception))
         {
-            LogUnreadable(store.Scheme, exception);
-            var problem = OriginalProblems.FromLastingFailure(exception) ?? SourceProblems.Unreadable(store.IsLocal);
+            LogUnreadable(store.Scheme, exception.Message);
+            var isOwn = store.IsLocal || store is ResolvedOriginal;
+            var problem = OriginalProblems.FromLastingFailure(exception) ?? SourceProblems.Unreadable(isOwn);
             return new SourceFetchResult.Failed(problem, SourceFailure.Unavailable);
         }
     }
@@ -146,6 +147,6 @@ internal sealed partial class ImageSources(
             ? type
             : null;
 
-    [LoggerMessage(3100, LogLevel.Warning, "Cannot read a source image from {Store}")]
-    private partial void LogUnreadable(string store, Exception exception);
+    [LoggerMessage(3100, LogLevel.Warning, "Cannot read a source image from {Store}: {Reason}")]
+    private partial void LogUnreadable(string store, string reason);
 }

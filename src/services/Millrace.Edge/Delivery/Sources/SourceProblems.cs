@@ -57,10 +57,10 @@ internal static class SourceProblems
     public static Problem Failed(string reason) => Problem.Create(ProblemKinds.SourceFailed, reason);
 
     /// <summary>One of the operator's stores failed.</summary>
-    public static Problem Unreadable(bool isLocal)
+    public static Problem Unreadable(bool isOwn)
     {
         const string Reason = "The source image cannot be read from storage.";
-        return isLocal
+        return isOwn
             ? Problem.Create(ProblemKinds.StoreUnavailable, Reason) with { RetryAfter = TimeSpan.FromSeconds(1) }
             : Failed(Reason);
     }
