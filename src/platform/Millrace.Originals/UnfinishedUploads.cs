@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json.Serialization;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
@@ -11,8 +12,8 @@ namespace Millrace.Originals;
 /// </summary>
 /// <remarks>
 /// An upload exists while it has the record <c>original-uploads/{tenant}/{ID}</c>, and <see cref="UploadParts"/>
-/// without a record are garbage. The empty object <c>original-upload-receipts/{ID}</c> shows that an upload has become
-/// an original.
+/// without a record are garbage. The object <c>original-upload-receipts/{ID}</c> shows that an upload has become an
+/// original, and contains that original's hash.
 /// </remarks>
 public sealed class UnfinishedUploads(IObjectStore store)
 {
@@ -67,14 +68,21 @@ public sealed class UnfinishedUploads(IObjectStore store)
     }
 
     /// <summary>Records that an upload has been stored as an original, and deletes its parts.</summary>
-    public async Task CompleteAsync(string tenant, UploadId id)
+    public async Task CompleteAsync(string tenant, UploadId id, StoredOriginal original)
     {
-        await store.PutAsync(GetReceiptKey(id), Stream.Null, 0, PutMode.Replace, CancellationToken.None);
+        var hash = Encoding.ASCII.GetBytes(original.Sha256);
+        await store.PutAsync(GetReceiptKey(id), hash, PutMode.Replace, CancellationToken.None);
         await DeleteAsync(tenant, id, CancellationToken.None);
     }
 
-    public async Task<bool> IsCompleteAsync(UploadId id, CancellationToken cancellationToken) =>
-        await store.HeadAsync(GetReceiptKey(id), cancellationToken) is not null;
+    /// <summary>Returns the hash of the original that an upload has become, or null if it is not complete.</summary>
+    public async Task<string?> FindReceiptAsync(UploadId id, CancellationToken cancellationToken)
+    {
+        await using var receipt = await store.GetAsync(GetReceiptKey(id), range: null, cancellationToken);
+        if (receipt is null) return null;
+        using var text = new StreamReader(receipt.Content);
+        return await text.ReadToEndAsync(cancellationToken);
+    }
 
     /// <summary>Deletes an upload, also if it is complete. Its original remains.</summary>
     public async Task TerminateAsync(string tenant, UploadId id)

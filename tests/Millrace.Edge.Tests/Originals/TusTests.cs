@@ -37,6 +37,23 @@ public sealed class TusTests
         Assert.Equal("403 upload-url-expired", (await PostAsync(second, url, bytes)).Outcome);
     }
 
+    // A client remembers its upload, and would report success although the path has lost the file.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task FinishedUpload_AfterItsOriginalWasReplacedOrDeleted_MustBeRepeated(bool isReplaced)
+    {
+        await using var server = await StartAsync();
+        var (image, url) = (CreateImage(999), await server.SignAsync(new { path = "a" }));
+        var upload = await CreateAsync(server, url, image.Length);
+        await upload.PatchAsync(0, image);
+        Assert.Equal(204, (await upload.SendAsync("HEAD")).Status);
+
+        await (isReplaced ? server.PutAsync("a", 2) : server.SendAsync("DELETE", "/v1/originals/a"));
+
+        Assert.Equal(404, (await upload.SendAsync("HEAD")).Status);
+    }
+
     [Theory]
     [InlineData(true, "204")]
     [InlineData(false, "409 upload-offset-mismatch")]

@@ -49,12 +49,12 @@ internal sealed class TusAssembler(OriginalLibraries libraries, OriginalUploader
         if (file is null)
         {
             // Another request may have finished the upload, and deleted the parts.
-            var isComplete = await uploads.IsCompleteAsync(id, CancellationToken.None);
+            var isComplete = await uploads.FindReceiptAsync(id, CancellationToken.None) is not null;
             return isComplete ? null : Problem.Create(TusProblems.OffsetMismatch);
         }
         if (permit.Pin() is { } shed) return shed;
         var stored = await uploader.StoreAsync(call, grant.ToOrder(WriteConditions.None), file, permit.Limits);
-        if (stored.IsSuccess) await uploads.CompleteAsync(call.Tenant, id);
+        if (stored.IsSuccess) await uploads.CompleteAsync(call.Tenant, id, stored.Value.After!);
         else if (!IsTemporary(stored.Error)) await uploads.TerminateAsync(call.Tenant, id);
         return stored.Error;
     }

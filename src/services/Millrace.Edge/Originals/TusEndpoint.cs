@@ -43,7 +43,7 @@ internal sealed class TusEndpoint(
     {
         if (HttpMethods.IsOptions(method)) return DescribeServer(call.Context.Response, grant);
         if (HttpMethods.IsPost(method)) return await CreateAsync(call, grant);
-        if (await FindAsync(call, method) is not { } upload) return Reject(Problem.Create(TusProblems.NotFound));
+        if (await FindAsync(call, method, grant) is not { } upload) return Reject(Problem.Create(TusProblems.NotFound));
         if (HttpMethods.IsHead(method)) return DescribeUpload(call.Context.Response, upload);
         if (HttpMethods.IsPatch(method)) return await AppendAsync(call, grant, upload);
         if (!HttpMethods.IsDelete(method)) return Reject(Problem.Create(ProblemKinds.MethodNotAllowed));
@@ -113,7 +113,7 @@ internal sealed class TusEndpoint(
         return ApiResponse.NoContent;
     }
 
-    private async Task<TusUpload?> FindAsync(ApiRequest call, string method)
+    private async Task<TusUpload?> FindAsync(ApiRequest call, string method, UploadGrant grant)
     {
         if (UploadId.Parse(call.GetQueryValue(UploadName) ?? "") is not { } id) return null;
         if (id.UrlHash != HashUrl(call) || id.ExpiresAt <= time.GetUtcNow()) return null;
@@ -121,8 +121,11 @@ internal sealed class TusEndpoint(
         var uploads = GetUploads(call);
         if (await uploads.FindAsync(call.Tenant, id, call.RequestAborted) is { } record)
             return new(id, await receiver.MeasureAsync(call, id), record.Metadata, IsComplete: false);
-        if (!await uploads.IsCompleteAsync(id, call.RequestAborted)) return null;
-        return new(id, new(id.Length, 0), "", IsComplete: true);
+        if (await uploads.FindReceiptAsync(id, call.RequestAborted) is not { } hash) return null;
+
+        // A client that uploads the file again after its deletion would otherwise report success at once.
+        var current = await libraries.Open(call.Caller).ResolveAsync(grant.Path, call.RequestAborted);
+        return current?.Stored.Sha256 == hash ? new(id, new(id.Length, 0), "", IsComplete: true) : null;
     }
 
     private UnfinishedUploads GetUploads(ApiRequest call) => libraries.Select(call.Caller).Unfinished;
