@@ -6,8 +6,8 @@ using Millrace.Engines;
 namespace Millrace.Servers.Tests.Video;
 
 /// <summary>
-/// Serves the files of a directory, and counts the bytes that it reads. The query <c>?whole</c> disables ranges, and
-/// <c>?changing</c> gives each response another ETag.
+/// Serves the files of a directory, and counts the bytes that it reads. The query <c>?whole</c> disables ranges,
+/// <c>?changing</c> gives each response another ETag, and <c>?cookie</c> requires the cookie of <c>/latest</c>.
 /// </summary>
 internal sealed class VideoOrigin(string directory) : StubServer
 {
@@ -31,8 +31,14 @@ internal sealed class VideoOrigin(string directory) : StubServer
     private Task RespondAsync(HttpContext context)
     {
         Requests.Enqueue((context.Request.Path, context.Request.Headers.Range.ToString()));
-        if (context.Request.Path == "/latest") return Results.Redirect(Latest).ExecuteAsync(context);
         var query = context.Request.QueryString.Value;
+        if (context.Request.Path == "/latest")
+        {
+            context.Response.Headers.SetCookie = "access=1";
+            return Results.Redirect(Latest).ExecuteAsync(context);
+        }
+        if (query == "?cookie" && context.Request.Headers.Cookie.Count == 0)
+            return Results.Unauthorized().ExecuteAsync(context);
         context.Response.Headers.CacheControl = "max-age=3600";
         return Results.Stream(
             new CountingStream(directory + context.Request.Path, this), "video/mp4",

@@ -89,6 +89,32 @@ public sealed class VideoSourceTests(VideoServer server) : IClassFixture<VideoSe
         Assert.Equal(["Millrace; fwd=miss", "Millrace; fwd=stale; fwd-status=304", "Millrace; fwd=stale"], statuses);
     }
 
+    // The ranges of two files with the same ETag must not be joined.
+    [Fact]
+    public async Task ImageUrl_OfAVideoBehindARedirect_ReadsAllRangesFromOneTarget()
+    {
+        server.Origin.Latest = "/clip.mov";
+        server.Origin.Requests.Clear();
+
+        var image = await Client.GetByteArrayAsync(
+            $"/unsafe/vts:12.5/f:png/plain/{server.Origin.Address}/latest%3Fonce", Cancel);
+
+        await AssertFrameAsync(image, "0.5");
+        Assert.Single(server.Origin.Requests, request => request.Path == "/latest");
+        Assert.InRange(server.Origin.Requests.Count(request => request.Path == "/clip.mov"), 2, 99);
+    }
+
+    [Fact]
+    public async Task ImageUrl_OfAVideoThatNeedsTheCookieOfItsRedirect_ReturnsTheFrame()
+    {
+        server.Origin.Latest = "/clip.mov?cookie";
+
+        var image = await Client.GetByteArrayAsync(
+            $"/unsafe/vts:12.5/f:png/plain/{server.Origin.Address}/latest%3Fcookie", Cancel);
+
+        await AssertFrameAsync(image, "0.5");
+    }
+
     [Theory]
     [InlineData("msfs:80000/vts:5.9", "", HttpStatusCode.UnprocessableEntity)]
     [InlineData("msfs:1000000/vts:5.9/vtk:1", "%3Fwhole", HttpStatusCode.UnprocessableEntity)]

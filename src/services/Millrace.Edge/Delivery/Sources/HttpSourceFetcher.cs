@@ -37,11 +37,16 @@ internal sealed class HttpSourceFetcher(
             return new(new SourceFetchResult.NotModified(SourceVersionReader.Refresh(known, version)), true);
         if (!IsWholeFile(response) && !IsRequestedRange(response, fetch.Read)) return FromStatus((int)response.Status);
         var outcome = await ReadAsync(fetch, response, version, cancellationToken);
-        return sent.IsRedirected && version.MediaType == MediaTypeNames.Text.Html
-            && outcome.Result is SourceFetchResult.Fetched page
-                ? outcome with { Result = page with { IsRedirectedToPage = true } }
-                : outcome;
+        return sent.IsRedirected ? outcome with { Result = NoteRedirect(outcome.Result, response.Url) } : outcome;
     }
+
+    private static SourceFetchResult NoteRedirect(SourceFetchResult result, Uri target) => result switch
+    {
+        SourceFetchResult.Fetched { Version.MediaType: MediaTypeNames.Text.Html } page =>
+            page with { IsRedirectedToPage = true },
+        SourceFetchResult.Part part => part with { Target = target },
+        _ => result,
+    };
 
     // Some origins answer 206 even to a request without a range.
     private static bool IsWholeFile(OutboundResponse response)
@@ -64,7 +69,7 @@ internal sealed class HttpSourceFetcher(
         var bytesMax = fetch.Read.Memory.Limits.BytesMax;
         return new()
         {
-            Url = fetch.Url,
+            Url = fetch.Read.Target?.OriginalString ?? fetch.Url,
             CreateRequest = url => CreateRequest(url, fetch.Read, origin),
             Timeout = fetch.Timeout,
             BodyBytesMax = bytesMax + (bytesMax / 16) + EncodingOverheadBytes,

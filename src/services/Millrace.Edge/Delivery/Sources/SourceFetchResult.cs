@@ -21,7 +21,11 @@ internal abstract record SourceFetchResult
 
     /// <summary>A part of a video, which only <see cref="VideoDownload"/> receives.</summary>
     /// <param name="Length">The length of the whole file. 0 if it is unknown.</param>
-    public sealed record Part(byte[] Bytes, SourceVersion Version, long Length) : SourceFetchResult;
+    public sealed record Part(byte[] Bytes, SourceVersion Version, long Length) : SourceFetchResult
+    {
+        /// <summary>The URL that sent the part, if the source redirects.</summary>
+        public Uri? Target { get; init; }
+    }
 
     /// <summary>The known version is still current. <paramref name="Version"/> has its updated metadata.</summary>
     public sealed record NotModified(SourceVersion Version) : SourceFetchResult;

@@ -28,6 +28,9 @@ internal sealed record SourceRead(IByteGrant Memory)
     /// <summary>The part of a video to read, or null to read from the start.</summary>
     public ByteRange? Range { get; init; }
 
+    /// <summary>The URL to request instead of the source's, which has redirected to it before.</summary>
+    public Uri? Target { get; init; }
+
     /// <summary>Whether only some ranges are needed if the source is a large video.</summary>
     public bool WantsExcerpt => Stills.Count > 0 && Memory.Limits.AllowVideo;
 

@@ -20,11 +20,13 @@ internal sealed class VideoDownload
     private readonly VideoExcerpt _excerpt;
     private byte[] _bytes = [];
     private int _requests = 1;
+    private Uri? _target;
 
     private VideoDownload(SourceRead read, SourceFetchResult.Part head, Func<SourceRead, Task<SourceFetchResult>> fetch)
     {
         (_read, _head, _fetch, _excerpt) = (read, head, fetch, new(head.Length));
         _excerpt.Add(0, head.Bytes);
+        _target = head.Target;
     }
 
     private long Budget => _read.Memory.Limits.BytesMax - FramingBytes;
@@ -59,14 +61,26 @@ internal sealed class VideoDownload
             if (_excerpt.BytesRead + end - start > Budget || _requests++ >= VideoExcerpt.PartsMax) return tooLarge;
             if (_read.Memory.Reserve(_excerpt.BytesRead + end - start) is { } full)
                 return new SourceFetchResult.Failed(full, SourceFailure.Rejected);
-            var result = await _fetch(new(_read.Memory) { Range = new(start, end - start) });
+            var result = await FetchRangeAsync(new(_read.Memory) { Range = new(start, end - start) });
             if (result is not SourceFetchResult.Part part) return ExplainWholeFile(result, _read);
-            if ((part.Version.Tag, part.Version.ModifiedAt) != (_head.Version.Tag, _head.Version.ModifiedAt))
-                return Changed;
+            if (Identify(part.Version) != Identify(_head.Version)) return Changed;
             _excerpt.Add(start, part.Bytes);
         }
         return null;
     }
+
+    // A redirect can lead elsewhere each time. It is followed again only if its target needs that, as for a cookie.
+    private async Task<SourceFetchResult> FetchRangeAsync(SourceRead read)
+    {
+        if (_target is not null && await _fetch(read with { Target = _target }) is SourceFetchResult.Part part)
+            return part;
+        _target = null;
+        return await _fetch(read);
+    }
+
+    // Files at different URLs can have equal validators.
+    private static (string?, DateTimeOffset?, string?) Identify(SourceVersion version) =>
+        (version.Tag, version.ModifiedAt, version.UrlHash);
 
     // When a response is abandoned, the origin has already sent as much as the connection's buffers hold, which can be
     // megabytes. So a source that is named like a video starts with a range. Photos keep their single request.
