@@ -81,6 +81,10 @@ def region(runtime: Runtime) -> Iterator[str]:
     # Only the disk can provide the image. A lookup misses while the index is loading, or if a read is slow.
     eventually(lambda: first.send("GET", url).require_webp(100))
     require_failure(lambda: first.send("GET", "/health/ready"), 503)
+    yield "without edges, the proxy tells a tus client to resume later"
+    runtime.kill("edge-1")
+    runtime.kill("edge-2")
+    require_failure(lambda: proxy.send("HEAD", "/v1/signed-uploads", headers={"Tus-Resumable": "1.0.0"}), 423)
 
 
 def require_passwords(project: Project) -> None:

@@ -65,7 +65,8 @@ services:
   proxy:
     image: caddy:2
     ports: ["127.0.0.1:8443:8443"]
-    command: ["caddy", "reverse-proxy", "--from", "https://localhost:8443", "--to", "edge-1:8080", "--to", "edge-2:8080", "--internal-certs"]
+    volumes: ["./packaging/container/Caddyfile:/etc/caddy/Caddyfile:ro"]
+    command: ["caddy", "run", "--config", "/etc/caddy/Caddyfile"]
     depends_on: [edge-1, edge-2]
     networks: { proxy: { ipv4_address: *proxy-address } }
 
