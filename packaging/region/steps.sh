@@ -1,7 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC1091,SC2154 # region.env defines the host lists and the functions
 # Sets up a region on fresh Debian or Ubuntu hosts and converts a test image. Run the steps one by one, or all of them with
-# `sh region/steps.sh`. docs/operate/regions.md explains each step. Requires root SSH access to every host, millrace on this
+# `sh region/steps.sh`. See docs/operate/regions.md. Requires root SSH access to every host, millrace on this
 # machine, and two files in this directory: the package as millrace.deb and a test image as photo.jpg.
 set -e
 cd "$(dirname "$0")"

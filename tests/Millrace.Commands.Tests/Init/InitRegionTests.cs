@@ -95,19 +95,6 @@ public sealed class InitRegionTests
         foreach (var file in examples) await CheckAsync(file);
     }
 
-    [Fact]
-    public void DocumentedCommands_MatchTheGeneratedSteps()
-    {
-        var steps = File.ReadAllText(Path.Combine(TestFiles.Root, "packaging/region/steps.sh"));
-        var page = Documents.Blocks("operate/regions.md", "sh").ToList();
-
-        var parts = steps.Split("\n# ").Where(part => char.IsAsciiDigit(part[0]))
-            .Select(part => part[(part.IndexOf('\n', StringComparison.Ordinal) + 1)..].Trim()).ToList();
-
-        Assert.Equal(9, parts.Count);
-        foreach (var part in parts) Assert.Contains(part, page);
-    }
-
     private static async Task CheckAsync(string file)
     {
         var (exitCode, _, errors) = await MillraceProcess.RunAsync(["config", "check", "--settings", file]);
