@@ -164,6 +164,7 @@ public sealed class SvgFeatureTests(Kernels kernels)
     [InlineData("PIN <span style='background:linear-gradient(#000,#000)'>1234</span>", "PIN 1234")]
     [InlineData("<table><tr><td bgcolor='#000'>1234</td></tr></table>", "1234")]
     [InlineData("<q>Safe</q>", "Safe")]
+    [InlineData("PIN <span style='--a:transparent;color:var(--a,red)'>1234</span>", "PIN 1234")]
     public async Task Label_ThatCannotBeDrawn_IsRejected(string html, string fallback)
     {
         var rejected = await kernels.TryAsync(Draw(Label(html, fallback)), "");

@@ -82,10 +82,17 @@ internal sealed partial class HtmlLabel
         return new(longhand, NoVariables.Substitute(value, ref budget) ?? value);
     }
 
+    // Only the variables of draw.io's themes are known to equal their fallbacks.
+    private static bool DependsOnVariable(CssDeclaration declaration) =>
+        !declaration.Name.StartsWith('-') && !declaration.Name.StartsWith("border", StringComparison.Ordinal)
+        && CssScope.UsesVariable(declaration.Value.Replace("var(--ge-", "", StringComparison.Ordinal));
+
     private Dictionary<string, string> GetDeclared(SvgElement element)
     {
         var defaults = CssDeclaration.From(CssParser.Parse(GetDefaultStyle(element.Name)));
-        var declarations = defaults.Concat(_styles.Cascade(_cascade, element)).Select(Resolve);
+        var own = _styles.Cascade(_cascade, element).ToList();
+        IsSupported &= !own.Exists(DependsOnVariable);
+        var declarations = defaults.Concat(own).Select(Resolve);
         Dictionary<string, string> declared = [];
         foreach (var (name, value, _) in declarations.SelectMany(CssAliases.ExpandFont))
         {
