@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Millrace.Core.Originals;
+using Millrace.Originals.Notices;
 
 namespace Millrace.Originals;
 
@@ -79,6 +80,7 @@ internal sealed record IndexChild(string First, string Name);
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(IndexCommit))]
 [JsonSerializable(typeof(IndexNode))]
+[JsonSerializable(typeof(Notice))]
 [JsonSerializable(typeof(TrashState))]
 [JsonSerializable(typeof(StoredBytesDay[]))]
 [JsonSerializable(typeof(long))]

@@ -1,5 +1,6 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
+using Millrace.Originals.Notices;
 
 namespace Millrace.Originals;
 
@@ -10,9 +11,13 @@ internal sealed class IndexWriter(
     /// <summary>The age beyond which an upload is not committed, because the sweep may delete its file.</summary>
     public static readonly TimeSpan UploadAgeMax = TimeSpan.FromMinutes(15);
 
+    /// <summary>The time in which a commit must be stored.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+
     private const int AttemptsMax = 500;
     private const int ConcurrentWritesMax = 16;
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+
+    private readonly NoticeWriter _notices = new(store, time);
 
     public IndexEditor CreateEditor(string tenant, IndexCommit basis) =>
         new(new(tenant, basis, time.GetUtcNow()), log, tree, trash);
@@ -53,6 +58,7 @@ internal sealed class IndexWriter(
         string tenant, IndexCommit basis, IndexEditor editor, CancellationToken cancellationToken)
     {
         var ((commit, state), started) = (await editor.BuildAsync(cancellationToken), time.GetTimestamp());
+        var notice = _notices.AnnounceAsync(tenant, commit.Number);
         if (basis.Number == 0)
         {
             await store.PutAsync(
@@ -69,6 +75,9 @@ internal sealed class IndexWriter(
             new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWritesMax, CancellationToken = cancellationToken },
             async (node, canceled) => await tree.WriteAsync(tenant, node.Key, node.Value, canceled));
         if (state is not null) await trash.WriteAsync(tenant, state, cancellationToken);
+
+        // The notice precedes the commit, so that a crash cannot hide a commit from other edges.
+        await notice.WaitAsync(cancellationToken);
         if (time.GetUtcNow() - editor.OldestUpload > UploadAgeMax)
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, $"An upload of {tenant} took too long.");
         if (!await log.TryAppendAsync(tenant, commit, cancellationToken)) return null;

@@ -1,12 +1,15 @@
 using Millrace.Core.Buffers;
+using Millrace.Originals.Notices;
 
 namespace Millrace.Originals;
 
 /// <summary>Caches the latest commit of recently used tenants. Thread-safe.</summary>
-internal sealed class LatestCommits(CommitLog log, TimeProvider time)
+internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeProvider time)
 {
+    /// <summary>The time after which a store counts as slow, so that the last known commit is used.</summary>
+    public static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
+
     private static readonly long CacheBytesMax = ProcessMemory.Limit(64L << 20, divisor: 32);
-    private static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly GenerationCache<Entry> _entries = new(CacheBytesMax, entry => entry.Bytes);
@@ -27,8 +30,18 @@ internal sealed class LatestCommits(CommitLog log, TimeProvider time)
     public async ValueTask<IndexCommit> ReadRecentAsync(
         string tenant, TimeSpan ageMax, CancellationToken cancellationToken)
     {
-        if (_entries.Find(tenant) is not { } entry) return await ReadAsync(tenant, cancellationToken);
+        if (_entries.Find(tenant) is not { } entry)
+        {
+            // Notices can confirm only a commit that is read after they have begun to be followed.
+            notices.Demand(ageMax);
+            return await ReadAsync(tenant, cancellationToken);
+        }
         if (time.GetElapsedTime(entry.CheckedAt) < ageMax) return entry.Commit;
+        if (await notices.ConfirmAsync(tenant, entry.Commit.Number, entry.ReadAt, ageMax, cancellationToken) is { } at)
+        {
+            entry.CheckedAt = at;
+            return entry.Commit;
+        }
         Task refresh;
         lock (_lock) refresh = entry.Refresh ??= Task.Run(() => RefreshAsync(tenant, entry), CancellationToken.None);
         await refresh.WaitAsync(cancellationToken);
@@ -50,28 +63,34 @@ internal sealed class LatestCommits(CommitLog log, TimeProvider time)
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // The store's metrics report a failure. The next attempt follows after the usual interval.
-        if (!read.IsCompletedSuccessfully) Record(tenant, entry.Commit, time.GetTimestamp(), entry);
+        if (read.IsCompletedSuccessfully) return;
+        entry.CheckedAt = time.GetTimestamp();
+        lock (_lock) entry.Refresh = null;
     }
 
     // A slow read must not replace a newer commit. If nothing has changed since the read began, a lower number means
     // that the store has been restored from a backup.
-    private void Record(string tenant, IndexCommit commit, long checkedAt, Entry? known)
+    private void Record(string tenant, IndexCommit commit, long readAt, Entry? known)
     {
         lock (_lock)
         {
             var current = _entries.Find(tenant);
             if (current is null || current == known || commit.Number >= current.Commit.Number)
-                _entries.Set(tenant, new(commit, checkedAt));
+                _entries.Set(tenant, new(commit, readAt));
         }
     }
 
-    private sealed class Entry(IndexCommit commit, long checkedAt)
+    private sealed class Entry(IndexCommit commit, long readAt)
     {
         private const int GarbageKeyBytes = 256;
 
         public IndexCommit Commit => commit;
 
-        public long CheckedAt => checkedAt;
+        /// <summary>A timestamp after which the store has shown that the commit is the latest.</summary>
+        public long ReadAt { get; } = readAt;
+
+        /// <summary>The timestamp from which the commit's age counts.</summary>
+        public long CheckedAt { get; set; } = readAt;
 
         public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes)
             + ((commit.GarbageFiles?.Count ?? 0) * IndexNode.ItemBytes);

@@ -3,6 +3,7 @@ using Millrace.Core.Identity;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
 using Millrace.Imaging.Transforms;
+using Millrace.Originals.Notices;
 
 namespace Millrace.Originals;
 
@@ -26,7 +27,8 @@ public sealed class OriginalLibrary
     public OriginalLibrary(IObjectStore store, TimeProvider time)
     {
         var log = new CommitLog(store);
-        (Store, _time, _tree, _latest) = (store, time, new(store), new(log, time));
+        Notices = new(store, time);
+        (Store, _time, _tree, _latest) = (store, time, new(store), new(log, Notices, time));
         _trash = new(store, log, _tree);
         _writer = new(store, log, _latest, _tree, _trash, time);
         _batcher = new(_writer, time);
@@ -46,6 +48,8 @@ public sealed class OriginalLibrary
     public ErasureMarks ErasureMarks { get; }
 
     public UnfinishedUploads Unfinished { get; }
+
+    internal NoticeFollower Notices { get; }
 
     /// <summary>Whether the store's disk is almost full, so that garbage should not be kept.</summary>
     public bool IsLowOnSpace => _garbage.IsLowOnSpace;

@@ -1,6 +1,7 @@
 using Millrace.Core.Jobs;
 using Millrace.Core.Objects;
 using Millrace.Core.Originals;
+using Millrace.Originals.Notices;
 
 namespace Millrace.Originals;
 
@@ -105,18 +106,19 @@ public sealed class OriginalSweep
     {
         var now = await ReadClockAsync(cancellationToken);
         var before = now - keep;
-        var changes = _store.ListAsync(OriginalKeys.Changes, null, cancellationToken)
-            .TakeWhile(head => head.ModifiedAt < before - WriteDurationMax)
-            .Select(head => OriginalKeys.ParseChange(head.Key)).Where(change => change is not null)
-            .Select(change => change!.Value);
+        var changes = OriginalKeys.GetChangeRanges().ToAsyncEnumerable()
+            .SelectMany(range => _store.ListAsync(range.Prefix, range.After, cancellationToken)
+                .TakeWhile(head => head.ModifiedAt < before - WriteDurationMax))
+            .Select(head => head.Key).Where(key => OriginalKeys.ParseChange(key) is not null);
         var failure = await CorrectDatesAsync(now, cancellationToken);
         await foreach (var batch in changes.Chunk(BatchSize))
         {
-            var tenants = batch.GroupBy(change => change.Tenant, change => change.Id);
+            var tenants = batch.GroupBy(key => OriginalKeys.ParseChange(key)!.Value.Tenant);
             failure = await VisitAsync(
                 tenants, Limit(cancellationToken),
                 (tenant, canceled) => CollectTenantAsync(tenant.Key, tenant, before, now, canceled)) ?? failure;
         }
+        await Task.WhenAll(NoticeLane.CreateAll(_store).Select(lane => lane.CollectAsync(now, cancellationToken)));
         if (failure is not null) throw failure;
     }
 
@@ -186,8 +188,8 @@ public sealed class OriginalSweep
     private async Task<ObjectStoreException?> CorrectDatesAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
         var future = now + TimeSpan.FromDays(1);
-        var start = ObjectKey.Parse($"{OriginalKeys.Changes}{Guid.CreateVersion7(future):N}");
-        var tenants = await ListKeysAsync(OriginalKeys.Changes, start, cancellationToken)
+        var tenants = await OriginalKeys.GetChangeRanges(Guid.CreateVersion7(future)).ToAsyncEnumerable()
+            .SelectMany(range => ListKeysAsync(range.Prefix, range.After, cancellationToken))
             .Select(key => OriginalKeys.ParseChange(key)?.Tenant).OfType<string>().Distinct()
             .ToListAsync(cancellationToken);
         return await VisitAsync(tenants, Limit(cancellationToken), async (tenant, canceled) =>
@@ -207,7 +209,7 @@ public sealed class OriginalSweep
     }
 
     private async Task CollectTenantAsync(
-        string tenant, IEnumerable<Guid> changes, DateTimeOffset before, DateTimeOffset now,
+        string tenant, IEnumerable<ObjectKey> changes, DateTimeOffset before, DateTimeOffset now,
         CancellationToken cancellationToken)
     {
         await ReopenErasureAsync(tenant, cancellationToken);
@@ -216,9 +218,9 @@ public sealed class OriginalSweep
         while (collected == BatchSize);
 
         // The garbage of a commit includes its announcements, so the remaining ones belong to failed writes.
-        foreach (var id in changes)
+        foreach (var key in changes)
         {
-            var key = OriginalKeys.Change(tenant, id);
+            var id = OriginalKeys.ParseChange(key)!.Value.Id;
             if (await _store.ReadJsonAsync(key, IndexJson.Default.String, cancellationToken) is not { } path) continue;
             var latest = await _log.ReadLatestAsync(tenant, IndexCommit.None, cancellationToken);
             if ((await _tree.FindAsync(tenant, latest.Root, path, cancellationToken))?.Version != id)

@@ -8,6 +8,8 @@ internal sealed class MeteredObjectStore(IObjectStore store, StorageMetrics metr
 {
     public long? FreeBytes => store.FreeBytes;
 
+    public bool HasAtomicCreates => store.HasAtomicCreates;
+
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {

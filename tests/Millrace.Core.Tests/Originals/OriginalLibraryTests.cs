@@ -163,7 +163,7 @@ public sealed class OriginalLibraryTests
     {
         var (store, time) = (_harness.Store, _harness.Time);
         var (log, tree) = (new CommitLog(store), new IndexTree(store));
-        var writer = new IndexWriter(store, log, new(log, time), tree, new(store, log, tree), time);
+        var writer = new IndexWriter(store, log, new(log, new(store, time), time), tree, new(store, log, tree), time);
         var sample = (await PutAsync(_harness.Open(), "sample", "1")).After!;
         foreach (var paths in Enumerable.Range(0, count).Select(i => $"photos/{i:D7}").Chunk(5_000))
         {

@@ -66,9 +66,12 @@ public sealed class OriginalSweepTests
             await harness.CollectAllAsync();
             Assert.Equal((69 * 3) + text.Length, (await harness.ReadBytesAsync()).Bytes);
             Assert.Equal(70, (await ListAsync(harness.Open(), "", 100)).Count);
-            Assert.Equal(_harness.Store.Keys.Count, harness.Store.Keys.Count);
+            Assert.InRange(harness.Count("original-notices/"), 1, 2);
+            Assert.Equal(CountOthers(_harness), CountOthers(harness));
         }
         Assert.True(step > 8);
+
+        static int CountOthers(LibraryHarness each) => each.Store.Keys.Count - each.Count("original-notices/");
     }
 
     [Fact]

@@ -20,6 +20,8 @@ internal sealed class GuardedObjectStore(StoreGuard guard) : IObjectStore
 
     public long? FreeBytes => _store.FreeBytes;
 
+    public bool HasAtomicCreates => _store.HasAtomicCreates;
+
     public async Task<PutOutcome> PutAsync(
         ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken)
     {

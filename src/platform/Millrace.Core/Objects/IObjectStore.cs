@@ -13,6 +13,9 @@ public interface IObjectStore
     /// <summary>The space that is left for new objects, or null if the store is not on a local disk.</summary>
     long? FreeBytes => null;
 
+    /// <summary>Whether only one of several simultaneous writes with <see cref="PutMode.Create"/> succeeds.</summary>
+    bool HasAtomicCreates => true;
+
     /// <summary>Stores an object and returns when the object is durable.</summary>
     /// <param name="content">The data, which is read once to the end and is not disposed.</param>
     /// <param name="length">The exact length of <paramref name="content"/>, in bytes.</param>

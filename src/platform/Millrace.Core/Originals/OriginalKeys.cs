@@ -14,7 +14,10 @@ namespace Millrace.Core.Originals;
 /// <item><c>originals/{tenant}/collected</c>: the number of the last commit whose garbage has been deleted.</item>
 /// <item><c>originals/{tenant}/transfers/{version}</c>: an empty object for each file that was moved here, with the
 /// version that the file had in the previous store.</item>
-/// <item><c>original-changes/{ID}.{tenant}</c>: announces a write to the sweep, and contains the path.</item>
+/// <item><c>original-changes/0/{ID}.{tenant}</c>: announces a write to the sweep, and contains the path. Writers
+/// that store no notices omit the <c>0/</c>.</item>
+/// <item><c>original-notices/{lane}/{number}</c>: tells other edges which commits are about to be stored.
+/// <c>original-notices/collected/{lane}</c> is the number of the first one that is kept.</item>
 /// <item><c>original-trash/{tenant}/{name}~{time}</c>: an empty object for each state of a trash, with the Unix
 /// time in milliseconds at which its first file expires, or 0.</item>
 /// <item><c>original-tenants/{tenant}</c> and <c>original-erasures/{tenant}</c>: empty objects that list the tenants
@@ -29,6 +32,8 @@ public static class OriginalKeys
     public const string Erasures = "original-erasures/";
     public const string Sweeps = "original-sweeps/";
 
+    private const string CurrentChanges = Changes + "0/";
+    private const string Notices = "original-notices/";
     private const int NumberDigits = 19;
 
     /// <summary>An empty object that is written to read the store's clock. It sorts after the sweeps' claims.</summary>
@@ -58,14 +63,25 @@ public static class OriginalKeys
     public static ObjectKey Erasure(string tenant) => ObjectKey.Parse(Erasures + tenant);
 
     /// <param name="id">A version 7 ID, so that a listing returns the oldest change first.</param>
-    public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{Changes}{id:N}.{tenant}");
+    public static ObjectKey Change(string tenant, Guid id) => ObjectKey.Parse($"{CurrentChanges}{id:N}.{tenant}");
+
+    /// <summary>
+    /// Returns the listings that find the changes after an ID. The last one has those of writers without notices.
+    /// </summary>
+    public static (string Prefix, ObjectKey After)[] GetChangeRanges(Guid after = default) =>
+        [.. ((string[])[CurrentChanges, Changes]).Select(prefix => (prefix, ObjectKey.Parse($"{prefix}{after:N}")))];
+
+    public static string GetNoticesPrefix(int lane) => FormattableString.Invariant($"{Notices}{lane}/");
+
+    public static ObjectKey CollectedNotices(int lane) =>
+        ObjectKey.Parse(FormattableString.Invariant($"{Notices}collected/{lane}"));
 
     /// <summary>Returns whether an object belongs to the index. A deletion writes only such objects.</summary>
     public static bool IsIndex(ObjectKey key)
     {
         var text = key.ToString();
         if (text.StartsWith("originals/", StringComparison.Ordinal)) return !IsContent(key);
-        return text.StartsWith(Changes, StringComparison.Ordinal) || text.StartsWith(Trash, StringComparison.Ordinal);
+        return text[..(text.IndexOf('/', StringComparison.Ordinal) + 1)] is Changes or Trash or Notices;
     }
 
     /// <summary>Returns whether a key is a result of <see cref="Content"/>.</summary>

@@ -151,6 +151,8 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         $"delete '{key}'",
         silence => _client.DeleteObjectAsync(_options.Bucket, GetS3Key(key), silence.Token), cancellationToken);
 
+    public bool HasAtomicCreates => !_options.AllowRacingCreates;
+
     public void Dispose() => _client.Dispose();
 
     private string GetS3Key(ObjectKey key) => _options.Prefix + key;

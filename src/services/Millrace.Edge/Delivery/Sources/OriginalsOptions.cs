@@ -10,8 +10,8 @@ public sealed record OriginalsOptions
 
     /// <summary>
     /// Maximum time for which image URLs show the previous version of an original that another edge has replaced or
-    /// deleted. While a tenant's originals are being requested, each edge sends two small requests to the object store
-    /// per interval. Range: 0 to 5 min. Default: 1 s.
+    /// deleted. Per interval, an edge sends about two small requests to the object store for each active tenant,
+    /// or about ten in all if there are many. Range: 0 to 5 min. Default: 1 s.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00", "00:05:00")]
     public TimeSpan RefreshInterval { get; init; } = TimeSpan.FromSeconds(1);

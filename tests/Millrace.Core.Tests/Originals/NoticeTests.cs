@@ -1,0 +1,240 @@
+using Millrace.Core.Objects;
+using Millrace.Core.Originals;
+using Millrace.Originals;
+using Millrace.Testing;
+using static Millrace.Core.Tests.Originals.LibraryHarness;
+
+namespace Millrace.Core.Tests.Originals;
+
+/// <summary>Tests how an edge that serves many tenants learns of the writes of other edges.</summary>
+public sealed class NoticeTests
+{
+    private const int Tenants = 400;
+    private const string Quiet = "quiet";
+
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(1);
+
+    private readonly LibraryHarness _harness = new();
+    private readonly CountingStore _store;
+    private readonly OriginalLibrary _reader;
+    private readonly OriginalLibrary _writer;
+
+    public NoticeTests()
+    {
+        _store = new(_harness.Store);
+        (_reader, _writer) = (new(_store, _harness.Time), _harness.Open());
+    }
+
+    [Fact]
+    public async Task Reads_OfManyTenants_CostOnlyWhatTheWritesCost()
+    {
+        await WarmAsync();
+        var before = _store.Reads;
+
+        for (var second = 0; second < 10; second++)
+        {
+            await PutAsync(_writer, "a", $"{second}".PadLeft(second + 2), tenant: Name(second));
+            Assert.Equal(second + 2, (await ServeAllAsync())[second]);
+        }
+
+        Assert.InRange(_store.Reads - before, 10, 10 * Tenants * 0.05);
+    }
+
+    [Fact]
+    public async Task Deletion_OfATenantThatWasIdleForAnHour_IsNoticed()
+    {
+        await WarmAsync();
+        for (var seconds = 0; seconds < 3600; seconds += 50)
+        {
+            if (seconds == 500) await _writer.DeleteAsync(Quiet, "a", WriteConditions.None, Cancel);
+            _harness.Time.Advance(TimeSpan.FromSeconds(49));
+            await _writer.Sweep.CollectAsync(Keep, Cancel);
+            await PutAsync(_writer, "b", $"{seconds}", tenant: Name(0));
+            await ServeAllAsync();
+        }
+
+        Assert.Null(await ServeAsync(Quiet));
+        Assert.InRange(_harness.Count("original-notices/"), 10, 20);
+    }
+
+    [Fact]
+    public async Task Write_WhoseEdgeDiesAtAnyStep_IsNoticedIfItTookEffect()
+    {
+        await WarmAsync();
+        var step = 0;
+        for (var hasFailed = true; hasFailed; step++)
+        {
+            _harness.Store.Heal();
+            _harness.Store.Failure = new(step + 1, Happens: true, Lasts: true);
+            hasFailed = await Record.ExceptionAsync(
+                () => PutAsync(_harness.Open(), "a", Fill(1, step + 2), tenant: Name(step))) is not null;
+            _harness.Store.Heal();
+
+            var stored = await _harness.Open().FindAsync(Name(step), "a", Cancel);
+            Assert.Equal(stored!.Bytes, (await ServeAllAsync())[step]);
+        }
+        Assert.InRange(step, 4, 20);
+    }
+
+    // The notice is stored before the reader starts, and the commit after the reader has read the tenant.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Commit_LongAfterItsNotice_IsNoticed(bool isReaderNew)
+    {
+        await (isReaderNew ? FillAsync() : WarmAsync());
+        var (paused, resumed) = (new TaskCompletionSource(), new TaskCompletionSource());
+        _harness.Store.OnPut = key => key == OriginalKeys.Commit(Name(399), 2) && paused.TrySetResult()
+            ? resumed.Task
+            : Task.CompletedTask;
+        var writing = PutAsync(_writer, "a", "22", tenant: Name(399));
+        await paused.Task;
+        for (var second = 0; second < 20; second++)
+        {
+            await PutAsync(_writer, "b", $"{second}", tenant: Name(0));
+            if (second > 15) await ServeAllAsync();
+        }
+
+        resumed.SetResult();
+        await writing;
+
+        Assert.Equal(2, (await ServeAllAsync())[399]);
+    }
+
+    [Fact]
+    public async Task Deletion_ByAWriterWithoutNotices_IsNoticed_AndItsAnnouncementIsCollected()
+    {
+        await WarmAsync();
+        var id = Guid.CreateVersion7(_harness.Time.GetUtcNow());
+        var announcement = ObjectKey.Parse($"{OriginalKeys.Changes}{id:N}.{Name(399)}");
+        _harness.Store.Set(announcement, "\"a\""u8.ToArray());
+
+        await OpenWithoutNotices().DeleteAsync(Name(399), "a", WriteConditions.None, Cancel);
+
+        Assert.Null((await ServeAllAsync())[399]);
+        await _harness.CollectAllAsync();
+        Assert.Null(_harness.Store.Bytes(announcement));
+    }
+
+    [Fact]
+    public async Task Write_WhoseNoticeWasCollectedDuringAPause_IsNoticed()
+    {
+        await WarmAsync();
+        await PutAsync(_writer, "a", "22", tenant: Quiet);
+        for (var count = 0; count < 3; count++) await PutAsync(_writer, "b", $"{count}", tenant: Name(0));
+
+        await _harness.CollectAllAsync();
+        for (var second = 0; second < 3; second++) await ServeAllAsync();
+
+        Assert.Equal(2, await ServeAsync(Quiet));
+    }
+
+    [Fact]
+    public async Task Writes_OfManyEdges_AreAllNoticed()
+    {
+        await WarmAsync();
+
+        await Parallel.ForAsync(0, 12, new ParallelOptions { MaxDegreeOfParallelism = 12 }, async (edge, _) =>
+        {
+            var writer = _harness.Open();
+            for (var tenant = edge; tenant < Tenants; tenant += 12)
+                await PutAsync(writer, "a", "22", tenant: Name(tenant));
+        });
+
+        Assert.All(await ServeAllAsync(), bytes => Assert.Equal(2, bytes));
+    }
+
+    [Fact]
+    public async Task Reads_WhileTheStoreIsDown_ReturnTheKnownOriginals_AndNoticeWhatWasMissed()
+    {
+        await WarmAsync();
+        await PutAsync(_writer, "a", "22", tenant: Name(399));
+        _harness.Store.Failure = new(0, Happens: false, Lasts: true);
+        for (var second = 0; second < 3; second++) Assert.All(await ServeAllAsync(), bytes => Assert.Equal(1, bytes));
+
+        _harness.Store.Heal();
+
+        Assert.Equal(2, (await ServeAllAsync())[399]);
+    }
+
+    [Fact]
+    public async Task Reads_FromAStoreWithRacingCreates_DoNotRelyOnNotices()
+    {
+        _store.HasAtomicCreates = false;
+        await WarmAsync();
+
+        await PutAsync(OpenWithoutNotices(), "a", "22", tenant: Name(399));
+
+        Assert.Equal(2, (await ServeAllAsync())[399]);
+    }
+
+    private static string Name(int tenant) => $"t{tenant}";
+
+    private OriginalLibrary OpenWithoutNotices() =>
+        new(new CountingStore(_harness.Store) { DropsNotices = true }, _harness.Time);
+
+    private async Task FillAsync()
+    {
+        foreach (var tenant in Enumerable.Range(0, Tenants).Select(Name).Append(Quiet))
+            await PutAsync(_writer, "a", "1", tenant: tenant);
+    }
+
+    private async Task WarmAsync()
+    {
+        await FillAsync();
+        for (var second = 0; second < 3; second++) await ServeAllAsync();
+        Assert.Equal(1, await ServeAsync(Quiet));
+    }
+
+    // The notices are read in the background, whose work the first requests start.
+    private async Task<List<long?>> ServeAllAsync()
+    {
+        _harness.Time.Advance(AgeMax);
+        List<long?> sizes = [];
+        for (var tenant = 0; tenant < Tenants; tenant++)
+        {
+            sizes.Add(await ServeAsync(Name(tenant)));
+            if (tenant == 20) await _reader.Notices.Round;
+        }
+        return sizes;
+    }
+
+    private async Task<long?> ServeAsync(string tenant) =>
+        (await _reader.FindRecentAsync(tenant, "a", AgeMax, Cancel))?.Bytes;
+
+    private sealed class CountingStore(MemoryObjectStore store) : IObjectStore
+    {
+        private int _reads;
+
+        public int Reads => _reads;
+
+        public bool DropsNotices { get; init; }
+
+        public bool HasAtomicCreates { get; set; } = true;
+
+        public Task<PutOutcome> PutAsync(
+            ObjectKey key, Stream content, long length, PutMode mode, CancellationToken cancellationToken) =>
+            DropsNotices && $"{key}".StartsWith("original-notices/", StringComparison.Ordinal)
+                ? Task.FromResult(PutOutcome.Stored)
+                : store.PutAsync(key, content, length, mode, cancellationToken);
+
+        public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken) =>
+            Count(store.GetAsync(key, range, cancellationToken));
+
+        public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken) =>
+            Count(store.HeadAsync(key, cancellationToken));
+
+        public IAsyncEnumerable<ObjectHead> ListAsync(
+            string prefix, ObjectKey? after, CancellationToken cancellationToken) =>
+            Count(store.ListAsync(prefix, after, cancellationToken));
+
+        public Task DeleteAsync(ObjectKey key, CancellationToken cancellationToken) =>
+            store.DeleteAsync(key, cancellationToken);
+
+        private T Count<T>(T result)
+        {
+            Interlocked.Increment(ref _reads);
+            return result;
+        }
+    }
+}
