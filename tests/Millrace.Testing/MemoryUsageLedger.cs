@@ -10,7 +10,7 @@ namespace Millrace.Testing;
 internal sealed class MemoryUsageLedger : IUsageLedger
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Recorder, long Epoch, long First), UsageBatch> _batches = [];
+    private readonly Dictionary<(string Recorder, long Epoch, long First, bool OnlyHits), UsageBatch> _batches = [];
     private readonly Dictionary<(string Recorder, long Epoch), UsageEpoch> _epochs = [];
     private int _steps;
 
@@ -44,7 +44,9 @@ internal sealed class MemoryUsageLedger : IUsageLedger
     {
         Step(() =>
         {
-            var key = (batch.Recorder, batch.Epoch, batch.First);
+            // The cache hits of a range can be a batch of their own, whose rows have other keys.
+            var onlyHits = batch.Sums.All(sum => sum.Class == UsageClass.Hit) && batch.Sums.Count > 0;
+            var key = (batch.Recorder, batch.Epoch, batch.First, onlyHits);
             if (_batches.TryGetValue(key, out var before)) Assert.Equal(before.Hash, batch.Hash);
             _batches[key] = batch;
         });

@@ -69,7 +69,8 @@ public sealed record MeteringOptions
     [Range(64L * 1024, 1L << 40)] public long JournalBytesMax { get; init; } = 8L * 1024 * 1024 * 1024;
 
     /// <summary>
-    /// How often a batch is sent to the usage ledger. Range: 100 ms to 10 minutes. Default: 10 seconds.
+    /// How often a batch is sent to the usage ledger. If a batch has cache hits of 1,000 tenants or more, hits are sent
+    /// once a minute instead. Range: 100 ms to 10 minutes. Default: 10 seconds.
     /// </summary>
     [Range(typeof(TimeSpan), "00:00:00.100", "00:10:00")]
     public TimeSpan BatchInterval { get; init; } = TimeSpan.FromSeconds(10);

@@ -17,7 +17,7 @@ public sealed record UsageBatch
     /// <summary>Sequence number of the first record.</summary>
     public required long First { get; init; }
 
-    /// <summary>Sequence number of the last record. The batches of an epoch are contiguous.</summary>
+    /// <summary>Sequence number of the last record. The cache hits of a range can be a batch of their own.</summary>
     public required long Last { get; init; }
 
     /// <summary>SHA-256 hash of the records, as 64 lowercase hexadecimal digits.</summary>

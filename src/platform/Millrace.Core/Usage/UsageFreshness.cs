@@ -17,9 +17,9 @@ public sealed record UsageFreshness(
     public const int NamedMax = 100;
 
     /// <summary>
-    /// The checkpoint age above which a recorder counts as lagging. Equals six default batch intervals.
+    /// The checkpoint age above which a recorder counts as lagging. Cache hits can wait for a minute.
     /// </summary>
-    public static readonly TimeSpan LagThreshold = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan LagThreshold = TimeSpan.FromMinutes(2);
 
     /// <summary>Computes the freshness from epoch checkpoints. Ended epochs may be omitted.</summary>
     /// <param name="epochs">The checkpoints, which must be read from the ledger before the usage totals.</param>

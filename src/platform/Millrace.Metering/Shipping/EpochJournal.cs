@@ -53,14 +53,13 @@ internal sealed partial class EpochJournal(EpochStorage storage)
     /// Returns the pending shipment, or else selects and persists a new range of flushed, unshipped records. Returns
     /// null if there is nothing to ship.
     /// </summary>
+    /// <param name="through">No new range is selected once this record has been sent.</param>
     /// <exception cref="IOException">A disk operation failed.</exception>
-    public ShipmentRange? GetNextShipment(int recordsMax)
+    public ShipmentRange? GetNextShipment(IDelivery delivery, long through)
     {
         if (Progress.Cut is { } before) return before;
-        var (last, reaches) = GetFlushedProgress();
-        if (Progress.GetNextShipment(last, reaches, recordsMax) is not { } cut) return null;
-        if (cut.Last < last) cut = cut with { Reaches = GetLatestTimestamp(cut) };
-        Write(Progress.WithPending(cut));
+        var cut = HitDeferral.FindDue(this) ?? (Progress.Sent < through ? SelectRange(delivery) : null);
+        if (cut is not null) Write(Progress.WithPending(cut));
         return cut;
     }
 
@@ -89,6 +88,15 @@ internal sealed partial class EpochJournal(EpochStorage storage)
     /// <summary>Reads the records of a shipment in order.</summary>
     /// <exception cref="IOException">A journal file could not be read.</exception>
     public void Read(ShipmentRange cut, JournalReader.RecordHandler take) => storage.Read(cut.First, cut.Last, take);
+
+    private ShipmentRange? SelectRange(IDelivery delivery)
+    {
+        var (last, reaches) = GetFlushedProgress();
+        if (Progress.GetNextShipment(last, reaches, delivery.RecordsMax) is not { } cut) return null;
+        if (cut.Last < last) cut = cut with { Reaches = GetLatestTimestamp(cut) };
+        var defersHits = delivery.Aggregates && HitDeferral.Applies(this, cut);
+        return defersHits ? cut with { Part = ShipmentPart.AllButHits } : cut;
+    }
 
     private (long Last, DateTimeOffset Reaches) GetFlushedProgress() =>
         storage.GetFlushedProgress?.Invoke() ?? (storage.Last(), Progress.Reaches);

@@ -17,6 +17,9 @@ internal interface IDelivery
     /// <summary>Maximum number of records per shipment.</summary>
     int RecordsMax { get; }
 
+    /// <summary>Whether the store receives sums, and supports <see cref="ShipmentRange.Part"/>.</summary>
+    bool Aggregates => false;
+
     /// <summary>Ships a range of records and returns when all of them are stored.</summary>
     Task ShipAsync(EpochJournal epoch, ShipmentRange cut, CancellationToken cancellationToken);
 

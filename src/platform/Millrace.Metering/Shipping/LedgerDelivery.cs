@@ -11,11 +11,13 @@ internal sealed class LedgerDelivery(IUsageLedger ledger, MeteringOptions option
 
     public int RecordsMax => options.BatchRecordsMax;
 
+    public bool Aggregates => true;
+
     public Task ShipAsync(EpochJournal epoch, ShipmentRange cut, CancellationToken cancellationToken)
     {
-        using var sums = new UsageBatchBuilder();
+        using var sums = new UsageBatchBuilder(cut);
         epoch.Read(cut, sums.Add);
-        return ledger.PutAsync(sums.ToBatch(epoch.Name, cut), cancellationToken);
+        return ledger.PutAsync(sums.ToBatch(epoch.Name), cancellationToken);
     }
 
     public Task PutCheckpointAsync(UsageEpoch checkpoint, CancellationToken cancellationToken) =>

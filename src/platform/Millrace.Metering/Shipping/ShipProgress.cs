@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+using Millrace.Core.Tickets;
 using Millrace.Core.Usage;
 using Millrace.Metering.Journal;
 
@@ -13,6 +15,12 @@ namespace Millrace.Metering.Shipping;
 /// <param name="HasEnded">Whether the store has received the epoch's final checkpoint.</param>
 internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipmentRange? Cut, bool HasEnded)
 {
+    /// <summary>The records after <see cref="Done"/> that have been acknowledged except for their cache hits.</summary>
+    public DeferredHits? Deferred { get; init; }
+
+    /// <summary>Sequence number of the last record that has been part of an acknowledged shipment.</summary>
+    [JsonIgnore] public long Sent => Deferred?.Through ?? Done;
+
     /// <summary>Creates the progress of an epoch that has not shipped anything yet.</summary>
     public static ShipProgress CreateInitial(EpochName epoch) => new(0, epoch.BeganAt, null, false);
 
@@ -24,25 +32,32 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipmentR
     /// <param name="last">Sequence number of the last flushed record.</param>
     /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
     public ShipmentRange? GetNextShipment(long last, DateTimeOffset reaches, int recordsMax) =>
-        last <= Done ? null : new ShipmentRange(Done + 1, Math.Min(last, Done + recordsMax), reaches);
+        last <= Sent ? null : new ShipmentRange(Sent + 1, Math.Min(last, Sent + recordsMax), reaches);
 
     /// <summary>Returns a copy with the specified shipment pending.</summary>
     public ShipProgress WithPending(ShipmentRange cut) => this with { Cut = cut };
 
     /// <summary>Returns a copy in which the pending shipment is acknowledged.</summary>
-    public ShipProgress WithConfirmed() =>
-        this with { Done = Cut!.Last, Reaches = MaxReaches(Cut.Reaches), Cut = null };
+    public ShipProgress WithConfirmed() => Cut!.Part == ShipmentPart.AllButHits
+        ? this with { Deferred = new(Cut.Last, Cut.Reaches), Cut = null }
+        : WithDroppedThrough(Cut.Last) with { Reaches = MaxReaches(Cut.Reaches) };
 
     /// <summary>Returns a copy that skips the unacknowledged records up to the specified sequence number.</summary>
-    public ShipProgress WithDroppedThrough(long through) => this with { Done = through, Cut = null };
+    public ShipProgress WithDroppedThrough(long through) =>
+        this with { Done = through, Cut = null, Deferred = Deferred?.Through > through ? Deferred : null };
 
     /// <summary>
     /// Returns a copy with <see cref="Reaches"/> advanced, provided that all records have been shipped.
     /// </summary>
     /// <param name="last">Sequence number of the last record.</param>
     /// <param name="reaches">Lower bound for the timestamps of all records after <paramref name="last"/>.</param>
-    public ShipProgress WithCheckpointTime(long last, DateTimeOffset reaches) =>
-        last == Done && Cut is null ? this with { Reaches = MaxReaches(reaches) } : this;
+    public ShipProgress WithCheckpointTime(long last, DateTimeOffset reaches)
+    {
+        if (last != Sent || Cut is not null) return this;
+        return Deferred is null
+            ? this with { Reaches = MaxReaches(reaches) }
+            : this with { Deferred = new(last, reaches) };
+    }
 
     /// <summary>Returns a copy in which the store has received the final checkpoint.</summary>
     public ShipProgress WithEnded() => this with { HasEnded = true };
@@ -68,4 +83,25 @@ internal sealed record ShipProgress(long Done, DateTimeOffset Reaches, ShipmentR
 /// <param name="Reaches">
 /// Lower bound for the timestamps of all later records. Becomes the checkpoint time when the shipment is acknowledged.
 /// </param>
-internal sealed record ShipmentRange(long First, long Last, DateTimeOffset Reaches);
+internal sealed record ShipmentRange(long First, long Last, DateTimeOffset Reaches)
+{
+    public ShipmentPart Part { get; init; }
+
+    /// <summary>Returns whether a record in the range belongs to the shipment.</summary>
+    public bool Includes(UsageRecord record) =>
+        Part == ShipmentPart.All || IsHit(record) == (Part == ShipmentPart.Hits);
+
+    public static bool IsHit(UsageRecord record) => record is { Class: UsageClass.Hit, Lane: not Lane.Bulk };
+}
+
+/// <summary>The records of a range that a shipment includes. The numbers are stored.</summary>
+internal enum ShipmentPart
+{
+    All = 0,
+    AllButHits = 1,
+    Hits = 2,
+}
+
+/// <param name="Through">Sequence number of the last record whose cache hits wait.</param>
+/// <param name="Reaches">Lower bound for the timestamps of all later records.</param>
+internal sealed record DeferredHits(long Through, DateTimeOffset Reaches);

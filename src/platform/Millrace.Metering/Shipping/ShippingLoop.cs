@@ -110,24 +110,24 @@ internal sealed partial class ShippingLoop(
             await ShipAllAsync(current, cancellationToken);
             return;
         }
-        var isDue = _cutAt is not { } at || time.GetElapsedTime(at) >= delivery.Interval;
+        var started = time.GetTimestamp();
+        var isDue = _cutAt is not { } at || time.GetElapsedTime(at, started) >= delivery.Interval;
 
         // Later records wait for the next iteration. In a busy process, some arrive during every shipment.
         var through = isDue ? current.Last : current.Last - delivery.RecordsMax + 1;
-        while ((current.Progress.Cut is not null || current.Progress.Done < through)
-            && await ShipAsync(current, cancellationToken))
+        while (await ShipAsync(current, through, cancellationToken))
         {
         }
         if (!isDue) return;
         current.AdvanceCheckpointTime();
         await PutCheckpointAsync(current, hasEnded: false, cancellationToken);
-        _cutAt = time.GetTimestamp();
+        _cutAt = started;
     }
 
     private async Task ShipAllAsync(EpochJournal epoch, CancellationToken cancellationToken)
     {
         if (epoch.Progress.HasEnded) return;
-        while (await ShipAsync(epoch, cancellationToken))
+        while (await ShipAsync(epoch, long.MaxValue, cancellationToken))
         {
         }
         await PutCheckpointAsync(epoch, hasEnded: true, cancellationToken);
@@ -135,13 +135,14 @@ internal sealed partial class ShippingLoop(
         shipped();
     }
 
-    private async Task<bool> ShipAsync(EpochJournal epoch, CancellationToken cancellationToken)
+    private async Task<bool> ShipAsync(EpochJournal epoch, long through, CancellationToken cancellationToken)
     {
-        if (epoch.GetNextShipment(delivery.RecordsMax) is not { } cut) return false;
+        if (epoch.GetNextShipment(delivery, through) is not { } cut) return false;
         var start = time.GetTimestamp();
         await RunWithTimeoutAsync(token => delivery.ShipAsync(epoch, cut, token), cancellationToken);
+        var done = epoch.Progress.Done;
         epoch.Confirm();
-        metrics.RecordShipment(delivery.Store, cut.Last - cut.First + 1, time.GetElapsedTime(start));
+        metrics.RecordShipment(delivery.Store, epoch.Progress.Done - done, time.GetElapsedTime(start));
         shipped();
         await PutCheckpointAsync(epoch, hasEnded: false, cancellationToken);
         return true;

@@ -9,7 +9,7 @@ namespace Millrace.Metering.Shipping;
 /// <summary>
 /// Aggregates records of one epoch into a ledger batch. The same records always produce the same batch.
 /// </summary>
-internal sealed class UsageBatchBuilder : IDisposable
+internal sealed class UsageBatchBuilder(ShipmentRange cut) : IDisposable
 {
     private readonly Dictionary<(string Tenant, long Minute, Lane Lane, UsageClass Class), UsageSum> _sums = [];
     private readonly List<UsageRecord> _jobs = [];
@@ -18,17 +18,18 @@ internal sealed class UsageBatchBuilder : IDisposable
     /// <summary>Adds a record from its journal payload.</summary>
     public void Add(long sequence, ReadOnlySpan<byte> payload)
     {
+        var record = JournalFrame.Read(sequence, payload).Record;
+        if (!cut.Includes(record)) return;
         Span<byte> number = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(number, sequence);
         _hash.AppendData(number);
         _hash.AppendData(payload);
-        var record = JournalFrame.Read(sequence, payload).Record;
         if (record.Lane == Lane.Bulk) _jobs.Add(record);
         else Add(record);
     }
 
     /// <summary>Builds the batch from the records added so far.</summary>
-    public UsageBatch ToBatch(EpochName epoch, ShipmentRange cut) => new()
+    public UsageBatch ToBatch(EpochName epoch) => new()
     {
         Recorder = epoch.Recorder,
         Epoch = epoch.Epoch,
