@@ -32,6 +32,7 @@ drills() {
   case "${1:-}" in
     kernel-kill | poison | stop | move-to-region | docs | upgrade) ;;
     power-cut-server) power_cut_drill "$@" ;;
+    full-rate) full_rate_drill "$@" ;;
     *) region_drills "$@" ;;
   esac
   local name
@@ -67,6 +68,16 @@ power_cut_drill() {
   build_one src/app/Millrace src clients/dotnet
   build_one drills/Millrace.Drills drills tests/Millrace.Engines src clients/dotnet packaging/systemd
   exec unshare --mount artifacts/bin/Millrace.Drills/debug/Millrace.Drills "$@"
+}
+
+# Swift is too slow for this drill. The version of SeaweedFS must match packaging/container/region.yaml.
+full_rate_drill() {
+  [ "$(id -u)" = 0 ] || die "this drill creates a network namespace; run it as root"
+  want_sandbox; want_engines; want_postgres; want_node; want_clock; want ip iproute2; install_missing
+  dynalite
+  conda_packages /var/cache/millrace/seaweedfs seaweedfs=4.18 || die "micromamba cannot install SeaweedFS from conda-forge"
+  build_harness Millrace.Drills "$@"
+  exec unshare --net sh -c 'ip link set lo up && exec "$@"' sh artifacts/bin/Millrace.Drills/debug/Millrace.Drills "$@"
 }
 
 # The drills run in private network and mount namespaces, which disappear with their last process.

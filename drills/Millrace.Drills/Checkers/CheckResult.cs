@@ -9,6 +9,9 @@ internal enum CheckState
 
     /// <summary>The history neither confirms nor refutes the rule.</summary>
     Unknown,
+
+    /// <summary>There is a figure, but no rule.</summary>
+    Measured,
 }
 
 /// <summary>The result of one check on a history.</summary>

@@ -26,7 +26,7 @@ internal static class LoadDrills
         {
             // The backlog must grow until the last requests cannot finish within their deadline.
             Load = new() { InFlightMax = 3_000 },
-            Limits = new() { FailureRateMax = 1, RecoveryMax = TimeSpan.FromSeconds(30) },
+            Limits = new() { FailureRateMax = null, RecoveryMax = TimeSpan.FromSeconds(30) },
             Checks = CheckOverload,
         },
     ];

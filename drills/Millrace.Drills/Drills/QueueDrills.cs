@@ -18,7 +18,7 @@ internal static class QueueDrills
     {
         GapMax = TimeSpan.FromSeconds(60),
         RecoveryMax = TimeSpan.FromSeconds(30),
-        FailureRateMax = 1,
+        FailureRateMax = null,
     };
 
     public static IReadOnlyList<Drill> All { get; } =

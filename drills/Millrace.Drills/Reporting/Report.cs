@@ -12,15 +12,20 @@ internal static class Report
     /// <summary>Prints the result of a run and, unless it passed, the command that reproduces it.</summary>
     public static void Print(DrillVerdict verdict, string folder)
     {
-        foreach (var ruling in verdict.Rulings)
+        Print(verdict.Rulings);
+        foreach (var phase in verdict.Phases) Console.Out.WriteLine("    " + Line(phase));
+        Console.Out.WriteLine($"drill {verdict.Name}: {verdict.StateText}; {folder}");
+        if (!verdict.Passed) Console.Out.WriteLine($"  again: {verdict.ReproCommand}");
+    }
+
+    public static void Print(IEnumerable<CheckResult> rulings)
+    {
+        foreach (var ruling in rulings)
         {
             Console.Out.WriteLine($"    {Sign(ruling.State)} {ruling.Judge}: {ruling.Text}");
             if (ruling.State is not CheckState.Broken) continue;
             foreach (var example in ruling.Examples) Console.Out.WriteLine($"           {example}");
         }
-        foreach (var phase in verdict.Phases) Console.Out.WriteLine("    " + Line(phase));
-        Console.Out.WriteLine($"drill {verdict.Name}: {verdict.StateText}; {folder}");
-        if (!verdict.Passed) Console.Out.WriteLine($"  again: {verdict.ReproCommand}");
     }
 
     /// <summary>Prints the first failed requests, so that their reasons are also in the log of a CI job.</summary>
@@ -61,6 +66,7 @@ internal static class Report
     {
         CheckState.Holds => "ok  ",
         CheckState.Broken => "FAIL",
+        CheckState.Measured => "    ",
         _ => "  ? ",
     };
 }

@@ -8,7 +8,7 @@ internal sealed record DrillLimits
     {
         GapMax = TimeSpan.FromSeconds(60),
         RecoveryMax = TimeSpan.FromSeconds(60),
-        FailureRateMax = 1,
+        FailureRateMax = null,
     };
 
     /// <summary>Longest allowed time without a successful conversion. Default: 10 s.</summary>
@@ -17,8 +17,8 @@ internal sealed record DrillLimits
     /// <summary>Longest allowed time from healing to a successful conversion. Default: 10 s.</summary>
     public TimeSpan RecoveryMax { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Fraction of all conversions that may fail. Default: 0.</summary>
-    public double FailureRateMax { get; init; }
+    /// <summary>Fraction of all conversions that may fail, or null for no verdict. Default: 0.</summary>
+    public double? FailureRateMax { get; init; } = 0;
 
     /// <summary>Fraction of the faults that may lack evidence of an effect. Default: 0.</summary>
     public double IneffectiveFaultRateMax { get; init; }

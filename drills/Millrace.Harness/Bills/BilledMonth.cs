@@ -13,12 +13,14 @@ internal static class BilledMonth
         string folder, CancellationToken cancellationToken)
     {
         var billed = new Dictionary<string, TenantBill>(StringComparer.Ordinal);
+        var forms = Directory.EnumerateFiles(folder).ToLookup(Path.GetFileNameWithoutExtension);
         foreach (var path in Directory.EnumerateFiles(folder, "*.json"))
         {
             using var invoice = JsonDocument.Parse(await File.ReadAllBytesAsync(path, cancellationToken));
             var value = invoice.RootElement.GetProperty("value");
             var tenant = value.GetProperty("tenant").GetString()!;
-            if (!billed.TryAdd(tenant, new TenantBill(ReadUsage(value), await HashAsync(path, cancellationToken))))
+            var hash = await HashAsync(forms[Path.GetFileNameWithoutExtension(path)], cancellationToken);
+            if (!billed.TryAdd(tenant, new TenantBill(ReadUsage(value), hash)))
                 throw new InvalidDataException($"{tenant} has two invoices.");
         }
         return billed;
@@ -40,11 +42,9 @@ internal static class BilledMonth
     }
 
     // Hashes the invoice in all its file formats.
-    private static async Task<string> HashAsync(string path, CancellationToken cancellationToken)
+    private static async Task<string> HashAsync(IEnumerable<string> forms, CancellationToken cancellationToken)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var forms = Directory.EnumerateFiles(
-            Path.GetDirectoryName(path)!, Path.GetFileNameWithoutExtension(path) + ".*");
         foreach (var form in forms.Order(StringComparer.Ordinal))
             hash.AppendData(await File.ReadAllBytesAsync(form, cancellationToken));
         return Convert.ToHexStringLower(hash.GetCurrentHash());

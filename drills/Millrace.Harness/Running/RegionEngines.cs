@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Millrace.Engines;
 using Millrace.Harness.Load;
 
@@ -15,6 +16,9 @@ internal sealed class RegionEngines : IAsyncDisposable
 
     /// <summary>The object store, or null if the region has no storage nodes.</summary>
     public RegionStore? Store { get; private set; }
+
+    /// <summary>The Storage:S3 section for the region's bucket, or null if there is none.</summary>
+    public JsonObject? BucketSettings { get; private set; }
 
     /// <summary>The webhook receiver, or null if durable jobs or webhooks are disabled.</summary>
     public RecordingReceiver? WebhookReceiver { get; private set; }
@@ -48,10 +52,12 @@ internal sealed class RegionEngines : IAsyncDisposable
 
     private async Task StartStoreAsync(RegionOptions options, CancellationToken cancellationToken)
     {
+        if (options.StoreEndpoint is { } endpoint) BucketSettings = RegionStore.Describe(endpoint);
         if (options.StorageNodes == 0) return;
         Store = await RegionStore.StartAsync(
             Path.Combine(options.Folder, "store"), options.HostOf("store"),
             options.Hosts("store", options.StorageNodes), cancellationToken);
+        BucketSettings = Store.Settings["S3"]!.AsObject();
     }
 
     private async Task StartWebhookReceiverAsync(RegionOptions options)

@@ -211,8 +211,8 @@ internal sealed partial class RegionManagement : IAsyncDisposable
         },
     };
 
-    // A minimal price per unit, so that the invoice has a line for every kind of usage.
-    private static JsonObject Charge(string unit) => new()
+    /// <summary>Returns a minimal price for a unit, so that an invoice has a line for it.</summary>
+    public static JsonObject Charge(string unit) => new()
     {
         ["unit"] = unit,
         ["tiers"] = new JsonArray(new JsonObject { ["priceMicros"] = 1 }),
@@ -231,7 +231,7 @@ internal sealed partial class RegionManagement : IAsyncDisposable
             .. options.ManagementArguments ?? ["--secret-file", options.SecretPath],
         ];
         if (options.HasPackagedSettings)
-            arguments = [.. arguments, "--settings", Path.Combine(options.Root, "packaging/etc/manage.json")];
+            arguments = [.. arguments, "--settings", Path.Combine(options.SettingsSource, "manage.json")];
         return new RoleStart(
             name, options.ProgramPath, arguments,
             new Dictionary<string, string> { ["PGPASSWORD"] = password },

@@ -32,6 +32,19 @@ internal sealed record RegionOptions
     /// </summary>
     public bool HasPackagedSettings { get; init; }
 
+    /// <summary>The directory with the packaged settings. Default: packaging/etc.</summary>
+    public string SettingsSource
+    {
+        get => field ?? Path.Combine(Root, "packaging/etc");
+        init;
+    }
+
+    /// <summary>A running S3 server that takes the place of storage nodes, or null. Needs packaged settings.</summary>
+    public Uri? StoreEndpoint { get; init; }
+
+    /// <summary>Runs after the engines and management have started, and before the other roles do.</summary>
+    public Func<RunningRegion, CancellationToken, Task> Prepare { get; init; } = (_, _) => Task.CompletedTask;
+
     /// <summary>Number of object store nodes. With 0, durable jobs require <see cref="SharedFiles"/>.</summary>
     public int StorageNodes { get; init; }
 
@@ -63,7 +76,7 @@ internal sealed record RegionOptions
     public string EarHost { get; init; } = "127.0.0.1";
 
     /// <summary>Whether the region has an object store, which durable jobs require.</summary>
-    public bool HasStore => StorageNodes > 0 || SharedFiles;
+    public bool HasStore => StorageNodes > 0 || SharedFiles || StoreEndpoint is not null;
 
     /// <summary>
     /// Returns the host of a component by name, such as broker-1, edge-1, worker-1, webhooks-1, manage-1, postgres,

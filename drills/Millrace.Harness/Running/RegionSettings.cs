@@ -28,7 +28,7 @@ internal static class RegionSettings
     /// <param name="name">The name of the process, which selects its state directory.</param>
     public static JsonNode ReadPackaged(RegionOptions options, RegionEngines engines, string role, string name)
     {
-        var settings = ShippedSettings.Read(options.Root, role, options.Folder, Path.Combine(options.UsageFolder, name))
+        var settings = ShippedSettings.Read(options, role, options.Folder, Path.Combine(options.UsageFolder, name))
             .WithStores(engines);
         if (role is "edge" or "webhooks") settings["Outbound"] = Outbound(options);
         return settings;

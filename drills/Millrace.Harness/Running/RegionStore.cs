@@ -11,7 +11,8 @@ namespace Millrace.Harness.Running;
 /// <summary>A region's object store: OpenStack Swift with one bucket, accessed through the S3 API.</summary>
 internal sealed class RegionStore : IAsyncDisposable
 {
-    private const string Bucket = "millrace";
+    public const string Bucket = "millrace";
+
     private readonly AmazonS3Client _client;
 
     private RegionStore(SwiftCluster cluster) => (Cluster, _client) = (cluster, new AmazonS3Client(
@@ -41,6 +42,10 @@ internal sealed class RegionStore : IAsyncDisposable
             ["AllowRacingCreates"] = true,
         },
     };
+
+    /// <summary>Returns the S3 settings for the same bucket on a server with atomic conditional writes.</summary>
+    public static JsonObject Describe(Uri endpoint) =>
+        new() { ["Endpoint"] = endpoint.AbsoluteUri, ["Bucket"] = Bucket };
 
     /// <summary>Starts Swift and creates the bucket.</summary>
     public static async Task<RegionStore> StartAsync(

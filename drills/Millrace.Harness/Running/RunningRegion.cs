@@ -72,6 +72,7 @@ internal sealed class RunningRegion : IAsyncDisposable
                 region.StartManagementAsync(cancellationToken));
             if (options.HasPackagedSettings) region.WritePasswordFiles();
             else File.WriteAllText(options.SettingsPath, RegionSettings.Build(options, region._engines));
+            await options.Prepare(region, cancellationToken);
             await region.StartRolesAsync(cancellationToken);
             return region;
         }
@@ -249,7 +250,7 @@ internal sealed class RunningRegion : IAsyncDisposable
     /// AWS credentials for the object store if there is one, and otherwise for the ledger, which accepts any.
     /// </summary>
     public IReadOnlyDictionary<string, string> Credentials =>
-        Store is not null ? RegionStore.Environment : RegionLedger.Environment;
+        Store is not null || _options.StoreEndpoint is not null ? RegionStore.Environment : RegionLedger.Environment;
 
     /// <summary>Returns the environment variables for the region's roles.</summary>
     public Dictionary<string, string> Environment()

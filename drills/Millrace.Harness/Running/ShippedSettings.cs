@@ -10,12 +10,12 @@ internal static class ShippedSettings
     public const string EdgeCache = "lib/millrace-edge/pictures";
 
     /// <summary>Reads a role's settings, with its directories under /etc and /var moved.</summary>
-    /// <param name="root">Root directory of the repository.</param>
+    /// <param name="options">Names the directory with the files.</param>
     /// <param name="secrets">The directory that replaces /etc/millrace.</param>
     /// <param name="state">The directory that replaces /var.</param>
-    public static JsonNode Read(string root, string role, string secrets, string state)
+    public static JsonNode Read(RegionOptions options, string role, string secrets, string state)
     {
-        var text = File.ReadAllText(Path.Combine(root, "packaging/etc", role + ".json"))
+        var text = File.ReadAllText(Path.Combine(options.SettingsSource, role + ".json"))
             .Replace("\"/var/", $"\"{state}/", StringComparison.Ordinal)
             .Replace("\"/etc/millrace/", $"\"{secrets}/", StringComparison.Ordinal);
         return JsonNode.Parse(text, documentOptions: new() { CommentHandling = JsonCommentHandling.Skip })!;
@@ -24,7 +24,7 @@ internal static class ShippedSettings
     /// <summary>Replaces the example addresses of the object store and the usage ledger.</summary>
     public static JsonNode WithStores(this JsonNode settings, RegionEngines engines)
     {
-        foreach (var (name, value) in engines.Store!.Settings["S3"]!.AsObject())
+        foreach (var (name, value) in engines.BucketSettings!)
             settings["Storage"]!["S3"]![name] = value!.DeepClone();
         if (settings["Ledger"] is null) return settings;
         foreach (var (name, value) in engines.Ledger!.Settings["Dynamo"]!.AsObject())

@@ -29,7 +29,9 @@ internal static class FleetCheck
     public static async Task<Verdict> RunAsync(RunningRegion region, CancellationToken cancellationToken)
     {
         Console.Out.WriteLine($"creating {Tenants:N0} tenants");
-        var keys = await FleetTenants.CreateAsync(region, Tenants, cancellationToken);
+        await BulkTenants.CreateAsync(
+            region, Tenants, BulkTenants.ReadShippedPlan(region.Options.Root), cancellationToken);
+        string[] keys = [.. Enumerable.Range(0, Tenants).Select(BulkTenants.GetKey)];
         Console.Out.WriteLine(
             $"starting {FleetRoles.EdgeCount} edges and {FleetRoles.WorkerCount} workers with {FleetRoles.Kernels:N0} "
             + "kernels");

@@ -136,7 +136,7 @@ internal sealed class DataPlane(EngineHost host, RegionOptions shared) : IAsyncD
     private RoleStart CreateRole(string role, string name, Uri address, string[] options)
     {
         var state = Path.Combine(_folder, name);
-        var settings = ShippedSettings.Read(shared.Root, role, Secrets, state).WithStores(Engines);
+        var settings = ShippedSettings.Read(shared, role, Secrets, state).WithStores(Engines);
         settings["Metering"]!["Region"] = Name;
         settings["Outbound"] = new JsonObject
         {

@@ -93,7 +93,7 @@ internal sealed class Installation : IAsyncDisposable
 
     private async Task StartManagementAsync(CancellationToken cancellationToken)
     {
-        var settings = ShippedSettings.Read(Options.Root, "manage", Options.Folder, Options.Folder)
+        var settings = ShippedSettings.Read(Options, "manage", Options.Folder, Options.Folder)
             .Save(Path.Combine(Options.Folder, "manage.json"));
         var options = Options with
         {

@@ -26,7 +26,7 @@ internal sealed class InvoicePart
         (_scene, _folder) = (scene, Path.Combine(options.Folder, "billing"));
         var (database, password) = scene.Installation.Management.Connection;
         ShippedSettings.WriteSecret(Path.Combine(_folder, "postgres.password"), password);
-        var settings = ShippedSettings.Read(options.Root, "bill", _folder, _folder).WithStores(Near.Engines);
+        var settings = ShippedSettings.Read(options, "bill", _folder, _folder).WithStores(Near.Engines);
         settings["Management"]!["Store"]!["Postgres"] = database;
         settings["Management"]!["Store"]!["SealFile"] = Path.Combine(options.Folder, "management.seal");
         _run = new BillRun(

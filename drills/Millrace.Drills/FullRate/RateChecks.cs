@@ -1,0 +1,75 @@
+using Millrace.Drills.Checkers;
+using Millrace.Harness.Bills;
+using Millrace.Harness.Running;
+using static System.FormattableString;
+
+namespace Millrace.Drills.FullRate;
+
+/// <summary>The conditions under which a run passes.</summary>
+internal static class RateChecks
+{
+    private const double SuccessMin = 0.999;
+    private const double LatencyMillisecondsMax = 100;
+    private const double StoreRequestsPerHitMax = 0.05;
+    private const double RowsPerRequestMax = 0.2;
+    private const double MegabytesMax = 1_000;
+    private const double GrowthMax = 1.2;
+
+    public static IEnumerable<CheckResult> CheckLoad(RatePlan plan, RateTimeline timeline, int changes)
+    {
+        var (offered, succeeded) = ((long)plan.Rate * plan.Seconds, timeline.Succeeded.Sum());
+        var errors = string.Concat(timeline.Errors.Select(error => Invariant($"; {error.Key}: {error.Value:N0}")));
+        yield return CheckResult.Expect(
+            "responses", succeeded >= SuccessMin * offered,
+            Invariant($"{succeeded:N0} of {offered:N0} succeeded ({(double)succeeded / offered:P3}){errors}"));
+
+        var (median, slowest) = (timeline.GetHitLatency(0.5, ..), timeline.GetHitLatency(0.99, ..));
+        yield return CheckResult.Expect(
+            "latency", slowest < LatencyMillisecondsMax,
+            Invariant($"{timeline.Hits:N0} hits, median {median} ms, 99th percentile {slowest} ms"));
+
+        var conversions = (double)timeline.Conversions.Sum() / plan.Seconds;
+        yield return CheckResult.Expect(
+            "conversions", Math.Round(conversions) >= RatePlan.ConversionsPerSecond,
+            Invariant($"{conversions:0.0} photos were converted per second"));
+
+        var wrong = timeline.Errors.Where(error => error.Key is ImageJudge.Stale or ImageJudge.Foreign);
+        yield return CheckResult.From(
+            "images", changes, Invariant($"{changes:N0} originals were replaced or deleted"),
+            [.. wrong.Select(error => Invariant($"{error.Key}: {error.Value:N0}"))]);
+
+        var thirds = timeline.EdgeMegabytes.Chunk((plan.Seconds + 2) / 3).Select(third => third.Max()).ToList();
+        yield return CheckResult.Expect(
+            "memory", thirds[^1] <= GrowthMax * thirds[^2] && thirds.Max() <= MegabytesMax,
+            $"an edge's peaks in the thirds of the run: {string.Join(", ", thirds.Select(Format))}");
+
+        static string Format(double? megabytes) => Invariant($"{megabytes:0} MB");
+    }
+
+    public static CheckResult CheckStoreRequests(double requests, double offered) => CheckResult.Expect(
+        "store", requests < StoreRequestsPerHitMax * offered,
+        Invariant($"{requests / offered:0.000} requests of the edges per image, including conversions and changes"));
+
+    public static CheckResult CheckLedgerRows(double rows, double records) => CheckResult.Expect(
+        "ledger", rows <= RowsPerRequestMax * records,
+        Invariant($"has caught up, with one row for every {records / rows:0.0} requests"));
+
+    /// <summary>Compares each invoice with what its tenant has received.</summary>
+    public static CheckResult CheckInvoices(IReadOnlyDictionary<string, TenantBill> invoices, ImageClient client)
+    {
+        var interrupted = client.Interrupted.CountBy(tenant => tenant).ToDictionary();
+        List<string> differences = [];
+        for (var tenant = 0; tenant < client.Images.Length; tenant++)
+        {
+            var billed = invoices.GetValueOrDefault(BulkTenants.GetId(tenant)).Use;
+            var (images, bytes) = (client.Images[tenant], client.Bytes[tenant]);
+            var excess = billed.Results + billed.CacheHits - images;
+            var isExact = excess == 0 && billed.BytesOut == bytes;
+            if (isExact || (excess > 0 && excess <= interrupted.GetValueOrDefault(tenant))) continue;
+            differences.Add(Invariant($"tenant {tenant} got {images} images of {bytes} B, and was billed {billed}"));
+        }
+        var text = Invariant($"{invoices.Count:N0} invoices, of which {differences.Count:N0} differ from the client's ")
+            + Invariant($"counts; {client.Interrupted.Count:N0} requests were interrupted");
+        return CheckResult.From("invoices", invoices.Count, text, differences);
+    }
+}

@@ -1,0 +1,171 @@
+using System.Net.Http.Headers;
+using Millrace.Engines;
+using Millrace.Harness.Load;
+using Millrace.Harness.Running;
+
+namespace Millrace.Drills.FullRate;
+
+/// <summary>
+/// Offers requests at a fixed rate, whether or not earlier ones have been answered. The tenant of rank n sends 1/n as
+/// much as the first. A latency counts from the time at which the request was due.
+/// </summary>
+internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge judge, TimeProvider time) : IDisposable
+{
+    private const string PhotoPath = "photo.jpg";
+    private const int WarmRequestsAtOnce = 16;
+    private const int WarmAttemptsMax = 20;
+
+    // An edge finds the result in the shared cache if another one has converted it this many tenants earlier.
+    private const int WarmDistance = 200;
+
+    // The changed tenants are among the largest, so that a stale image would be requested.
+    private const int ChangedTenants = 200;
+    private const int Widths = 500;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly Photos _photos = new(Checkout.Root);
+    private readonly HttpClient _api = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = ResponseTimeout };
+    private readonly double[] _shares = SumShares(plan.Tenants);
+    private readonly Random _random = new(1);
+    private int _conversions;
+    private int _inFlight;
+
+    /// <summary>The edges that receive requests.</summary>
+    public required IReadOnlyList<RoleProcess> Edges { get; set; }
+
+    /// <summary>The number of acknowledged replacements and deletions.</summary>
+    public int Changes { get; private set; }
+
+    /// <summary>Stores the photos, and requests each tenant's image from each edge.</summary>
+    /// <exception cref="InvalidOperationException">An image was not served.</exception>
+    public async Task WarmAsync(CancellationToken cancellationToken)
+    {
+        var requests =
+            from step in Enumerable.Range(0, plan.Tenants + (Edges.Count * WarmDistance))
+            from edge in Edges.Index()
+            let tenant = plan.Tenants - 1 - step + (edge.Index * WarmDistance)
+            where tenant >= 0 && tenant < plan.Tenants
+            select (Edge: edge.Item, Tenant: tenant);
+        var options =
+            new ParallelOptions { MaxDegreeOfParallelism = WarmRequestsAtOnce, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(requests, options, (each, canceled) => WarmAsync(each.Edge, each.Tenant, canceled));
+        for (var tenant = 0; tenant < _photos.Count; tenant++)
+        {
+            if (!await TryWriteAsync(tenant, PhotoPath, _photos[tenant]))
+                throw new InvalidOperationException("A photo could not be stored.");
+        }
+    }
+
+    /// <summary>Offers the load for the length of a timeline, and waits for the responses.</summary>
+    public async Task RunAsync(RateTimeline timeline, CancellationToken cancellationToken)
+    {
+        var offering = Task.Factory.StartNew(
+            () => Offer(timeline, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        while (!offering.IsCompleted)
+        {
+            await ChangeAsync();
+            await Task.Delay(ChangeInterval, time, cancellationToken);
+        }
+        await offering;
+
+        // A request that is still unanswered then does not count as a success.
+        var end = time.GetTimestamp();
+        while (Volatile.Read(ref _inFlight) > 0 && time.GetElapsedTime(end) < ResponseTimeout)
+            await Task.Delay(Tick, time, cancellationToken);
+    }
+
+    public void Dispose() => _api.Dispose();
+
+    private static double[] SumShares(int tenants)
+    {
+        var sum = 0.0;
+        return [.. Enumerable.Range(1, tenants).Select(rank => sum += 1.0 / rank)];
+    }
+
+    private async ValueTask WarmAsync(RoleProcess edge, int tenant, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; await client.GetAsync(edge, tenant) is { Error: { } error }; attempt++)
+        {
+            if (attempt == WarmAttemptsMax || error is ImageJudge.Stale or ImageJudge.Foreign)
+                throw new InvalidOperationException($"{edge.Name} answers tenant {tenant} with: {error}");
+            await Task.Delay(TimeSpan.FromSeconds(1), time, cancellationToken);
+        }
+    }
+
+    // A thread of its own keeps the pace when the thread pool is busy.
+    private void Offer(RateTimeline timeline, CancellationToken cancellationToken)
+    {
+        var start = time.GetTimestamp();
+        for (var sent = 0L; sent < (long)plan.Rate * timeline.Succeeded.Length; sent++)
+        {
+            var dueAt = start + (long)((double)sent / plan.Rate * time.TimestampFrequency);
+            while (time.GetTimestamp() < dueAt) cancellationToken.WaitHandle.WaitOne(Tick);
+            cancellationToken.ThrowIfCancellationRequested();
+            var isPhoto = sent % (plan.Rate / RatePlan.ConversionsPerSecond) == 0;
+            _ = SendAsync(timeline, (int)(sent / plan.Rate), dueAt, isPhoto);
+        }
+    }
+
+    private async Task SendAsync(RateTimeline timeline, int second, long dueAt, bool isPhoto)
+    {
+        var edges = Edges;
+        var (tenant, target) = isPhoto ? CreateConversion() : (ChooseTenant(), null);
+        Interlocked.Increment(ref _inFlight);
+        try
+        {
+            var outcome = await client.GetAsync(edges[_random.Next(edges.Count)], tenant, target);
+            timeline.Add(second, outcome, time.GetElapsedTime(dueAt), isPhoto);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _inFlight);
+        }
+    }
+
+    private int ChooseTenant()
+    {
+        var found = Array.BinarySearch(_shares, _random.NextDouble() * _shares[^1]);
+        return found < 0 ? ~found : found;
+    }
+
+    // No combination of a photo, a width and a quality repeats.
+    private (int Tenant, string? Target) CreateConversion()
+    {
+        var (round, tenant) = Math.DivRem(_conversions++, _photos.Count);
+        var options = FormattableString.Invariant($"w:{100 + (round % Widths)}/q:{80 - (round / Widths)}");
+        return (tenant, TenantImages.Sign(tenant, options, PhotoPath));
+    }
+
+    private async Task ChangeAsync()
+    {
+        var tenant = Changes * 7 % Math.Min(ChangedTenants, plan.Tenants);
+        var version = judge.BeginChange(tenant);
+        var image = ImageJudge.IsDeletion(version) ? null : TenantImages.Create(tenant, version);
+        if (!await TryWriteAsync(tenant, TenantImages.Path, image)) return;
+        judge.Acknowledge(tenant);
+        Changes++;
+    }
+
+    // Deletes the original if there is no file.
+    private async Task<bool> TryWriteAsync(int tenant, string path, byte[]? file)
+    {
+        var edges = Edges;
+        var url = new Uri(edges[Changes % edges.Count].Start.Address, $"/v1/originals/{path}");
+        using var request = new HttpRequestMessage(file is null ? HttpMethod.Delete : HttpMethod.Put, url);
+        request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", BulkTenants.GetKey(tenant));
+        request.Content = file is null ? null : new ByteArrayContent(file);
+        try
+        {
+            using var response = await _api.SendAsync(request);
+            return response.IsSuccessStatusCode;
+        }
+        catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
+        {
+            return false;
+        }
+    }
+}
