@@ -39,7 +39,10 @@ public sealed class LibraryMessageTests(ConsoleFixture console)
         await Expect(dialog).ToContainTextAsync("with 3 originals");
         Assert.Equal(5, (await shop.ListAsync()).Length);
         await tab.ScreenshotAsync("delete-again");
-        await shop.Originals.DeleteAsync("pl/2.jpg", Cancel);
+        foreach (var path in new[] { "pl/2.jpg", "pl/3.jpg" }) await shop.Originals.DeleteAsync(path, Cancel);
+        await shop.UploadAsync("pl/4.jpg", Shop.Photo);
+        await page.AnswerAsync("Delete");
+        await Expect(dialog).ToContainTextAsync("with 2 originals");
         await page.AnswerAsync("Delete");
         await Expect(undo).ToContainTextAsync("with 2 originals");
     }

@@ -45,6 +45,26 @@ public sealed class EraseTests(ConsoleFixture console)
     }
 
     [Fact]
+    public async Task Erase_OfAFolderThatGrowsMeanwhile_AsksAgain()
+    {
+        using var shop = await Shop.CreateAsync(console, "Erase more", "4/a.jpg");
+        await using var tab = await shop.OpenAsync("originals");
+        var (page, items) = (tab.Page, tab.Page.GetByTestId("erased-items").Locator("li"));
+        await page.GetByLabel("Select 4/").CheckAsync();
+        await page.Button("Erase").ClickAsync();
+        await Expect(items).ToHaveTextAsync(["1 original"]);
+
+        await shop.UploadAsync("4/b.jpg", Shop.Photo);
+        await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Erase" }).ClickAsync();
+
+        await Expect(items).ToHaveTextAsync(["2 originals"]);
+        Assert.Equal(2, (await shop.ListAsync()).Length);
+        await tab.ScreenshotAsync("erase-again");
+        await page.AnswerAsync("Erase");
+        await Expect(page.GetByTestId("erasure")).ToContainTextAsync("Erased 2 originals");
+    }
+
+    [Fact]
     public async Task Erase_InTheTrash_AlsoFindsTheJobOfAPermanentlyDeletedFile()
     {
         using var shop = await Shop.CreateAsync(console, "Erase trash", "4/a.jpg");

@@ -36,9 +36,10 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
             search.Length == 0 ? "&delimiter=/" : "&search=" + Uri.EscapeDataString(search)),
         index);
 
-    /// <summary>Counts the originals in and below folders, up to a limit.</summary>
-    public async Task<int> CountAsync(IEnumerable<string> folders, int limit) => await folders.ToAsyncEnumerable()
-        .SelectMany(folder => ListAllAsync(folder)).Take(limit).CountAsync(cancellationToken);
+    /// <summary>Returns the paths of the originals in and below folders, up to a limit.</summary>
+    public async Task<HashSet<string>> ListPathsAsync(IEnumerable<string> folders, int limit) =>
+        await folders.ToAsyncEnumerable().SelectMany(folder => ListAllAsync(folder)).Take(limit)
+            .Select(original => original.Path).ToHashSetAsync(cancellationToken: cancellationToken);
 
     /// <summary>Stores a copy. No original is replaced.</summary>
     /// <param name="source">An original, a temporary upload or a URL.</param>

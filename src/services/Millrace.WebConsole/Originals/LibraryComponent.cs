@@ -83,24 +83,25 @@ public abstract class LibraryComponent : ConsoleComponent
     // Asks again while more would be lost than the user has confirmed. Returns the trash's period, or null to cancel.
     private async Task<long?> ConfirmDeletionAsync(string title, string subject, IReadOnlyList<string> paths)
     {
-        (int Count, long Keep)? confirmed = null;
+        (HashSet<string> Files, long Keep)? confirmed = null;
         while (true)
         {
-            var (count, keep) = (0, 0L);
-            if (!await RunAsync(async () => (count, keep) = await MeasureAsync(paths))) return null;
-            if (count <= confirmed?.Count && keep >= confirmed?.Keep) return keep;
+            var (files, keep) = (new HashSet<string>(), 0L);
+            if (!await RunAsync(async () => (files, keep) = await MeasureAsync(paths))) return null;
+            if (confirmed is var (known, knownKeep) && files.IsSubsetOf(known) && keep >= knownKeep) return keep;
+            var count = files.Count;
             var warning = confirmed is null ? "" : "Something has changed in the meantime, so nothing was deleted. ";
             var content = count > CountMax ? $"more than {Format.Count(CountMax)} originals" : CountOriginals(count);
             var text = $"{warning}This deletes {Describe(subject, paths, content)}. {DescribeConsequences(keep)}";
             if (!await ConfirmAsync(title, text, "Delete")) return null;
-            confirmed = (count, keep);
+            confirmed = (files, keep);
         }
     }
 
-    private async Task<(int Count, long Keep)> MeasureAsync(IReadOnlyList<string> paths)
+    private async Task<(HashSet<string> Files, long Keep)> MeasureAsync(IReadOnlyList<string> paths)
     {
         var keep = (await Library.Trash.FindLatestAsync())?.KeepSeconds ?? 0;
-        return (await Library.CountAsync(paths.Where(OriginalPaths.IsFolder), CountMax + 1), keep);
+        return (await Library.ListPathsAsync(paths.Where(OriginalPaths.IsFolder), CountMax + 1), keep);
     }
 
     private static string CountOriginals(int count) => Format.Count(count, "original");
