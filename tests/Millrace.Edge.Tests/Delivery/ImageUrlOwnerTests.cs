@@ -28,11 +28,13 @@ public sealed class ImageUrlOwnerTests
         await using var server = await StartAsync(origin);
 
         using var byHost = await GetAsync(server, Signed("/pr:card/", origin, Annas), Host);
+        using var withDot = await GetAsync(server, Signed("/pr:card/", origin, Annas), Host + ".");
         using var byPrefix = await GetAsync(server, "/t/anna" + Signed("/pr:card/", origin, Annas));
         using var byTheOthers = await GetAsync(server, "/t/anna" + Signed("/pr:card/", origin, Bobs));
         using var atTheServers = await GetAsync(server, Signed("/w:3/", origin, Annas));
 
         Assert.Equal("width=9&format=png&metadata=copyright", await byHost.TextAsync());
+        Assert.Equal("width=9&format=png&metadata=copyright", await withDot.TextAsync());
         Assert.Equal("width=9&format=png&metadata=copyright", await byPrefix.TextAsync());
         await byTheOthers.ProblemAsync(403, "signature-invalid");
         await atTheServers.ProblemAsync(403, "signature-invalid");

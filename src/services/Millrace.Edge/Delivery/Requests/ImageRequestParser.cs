@@ -42,7 +42,7 @@ internal sealed class ImageRequestParser(
 
     public Result<ParsedRequest, Problem> Parse(HttpRequest http, string rawTarget)
     {
-        var found = owners.Find(http.Host.Host.ToLowerInvariant(), rawTarget);
+        var found = owners.Find(GetHost(http), rawTarget);
         if (!found.IsSuccess) return found.Error;
         var (owner, target) = found.Value;
         http.HttpContext.Features.Set<IProblemFormatter>(owner);
@@ -93,8 +93,10 @@ internal sealed class ImageRequestParser(
     }
 
     private bool AllowsSingleSegment(HttpRequest http, string target) =>
-        owners.Find(http.Host.Host.ToLowerInvariant(), target) is { IsSuccess: true } found
+        owners.Find(GetHost(http), target) is { IsSuccess: true } found
         && found.Value.Owner.Mount.Dialect.AllowsSingleSegment;
+
+    private static string GetHost(HttpRequest http) => http.Host.Host.TrimEnd('.').ToLowerInvariant();
 
     // A request to a proxy has the scheme and the host before the path.
     private static string RemoveAuthority(string target)
