@@ -66,20 +66,33 @@ public sealed class ExportRecordTests(ShopServer server) : IDisposable
     [Fact]
     public async Task Delete_WithAnotherKeyOfTheSameTenant_TrustsTheRecord()
     {
-        await _shop.Originals.Trash.SetKeepAsync(TimeSpan.Zero, Cancel);
-        await _shop.StoreAsync("a.jpg", "b.jpg");
-        await _shop.RunAsync(0, "export", Out, "--key-file", WriteKey("mr_first"));
-        await _shop.Originals.DeleteAsync("b.jpg", Cancel);
+        // This server ignores keys, and gives a request that names no tenant to the tenant "open".
+        using var shop = new Shop(server.Service.Address, "open");
+        await shop.Originals.Trash.SetKeepAsync(TimeSpan.Zero, Cancel);
+        await shop.StoreAsync("a.jpg", "b.jpg");
+        await shop.RunAsync(0, "export", Out, "--key-file", WriteKey("mr_first"));
+        await shop.Originals.DeleteAsync("b.jpg", Cancel);
 
-        await _shop.RunAsync(0, "export", Out, "--delete", "--key-file", WriteKey("mr_second"));
+        await shop.RunAsync(0, "export", Out, "--delete", "--key-file", WriteKey("mr_second"));
 
         Assert.Equal(["api.key", "out/a.jpg"], _shop.Images);
+        await shop.RunAsync(2, "export", Out, "--tenant", "other", "--key-file", WriteKey("mr_second"));
 
         string WriteKey(string key)
         {
             AtomicFile.Write(_shop.Disk["api.key"], key, AtomicFile.OwnerOnly);
             return _shop.Disk["api.key"];
         }
+    }
+
+    [Fact]
+    public async Task Original_WithTheNameOfAFolder_FailsWithThatCause()
+    {
+        await _shop.StoreAsync("logo", "logo/big.jpg");
+
+        Assert.Contains("A folder has the same name", await _shop.RunAsync(1, "export", Out), StringComparison.Ordinal);
+
+        Assert.Equal(["out/logo/big.jpg"], _shop.Images);
     }
 
     [Fact]

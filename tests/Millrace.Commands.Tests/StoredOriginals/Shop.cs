@@ -87,7 +87,8 @@ internal sealed class Shop : IDisposable
     public async Task<string> RunAsync(int exitCode, params string[] arguments)
     {
         var end = arguments.TakeWhile(argument => argument != "--").Count();
-        string[] words = ["originals", .. arguments[..end], .. _connection, .. arguments[end..]];
+        var connection = arguments.Contains("--key-file") ? _connection[..2] : _connection;
+        string[] words = ["originals", .. arguments[..end], .. connection, .. arguments[end..]];
         return Check(exitCode, await ChildProcess.RunAsync(new(TestFiles.Executable, words)));
     }
 

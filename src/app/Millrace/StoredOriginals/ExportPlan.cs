@@ -13,6 +13,9 @@ internal sealed record ExportItem(Original Original, string File, string? Error 
 /// <summary>Decides which files an export writes and deletes, before it changes any.</summary>
 internal sealed class ExportPlan
 {
+    private const string SharesNameWithFolder = "A folder has the same name, which a disk does not allow. Rename the "
+        + "original, or get it with 'millrace originals download'.";
+
     private readonly string _root;
     private readonly StoredNames _names;
     private readonly HashSet<string> _keys;
@@ -25,11 +28,13 @@ internal sealed class ExportPlan
         (_root, _names, _keys) = (root, names, [.. stored.Select(each => names.Normalize(each.Name))]);
         _target = target;
         var local = new LocalNames(root, names);
+        HashSet<string> folders = [.. _keys.SelectMany(ListFolders)];
         Items = [.. stored.Select(each => Locate(each.Original, each.Name))
             .GroupBy(item => item.File).SelectMany(group => group.Key == "" ? group : Share([.. group]))];
 
         ExportItem Locate(Original original, string name)
         {
+            if (folders.Contains(names.Normalize(name))) return new(original, "", SharesNameWithFolder);
             try
             {
                 // The check keeps a faulty server from naming a file outside the directory.
@@ -59,6 +64,9 @@ internal sealed class ExportPlan
         bool IsExported(string file) => paths.Contains(_target.Resolve(file)) || identities.Find(file) is not null
             || _keys.Contains(_names.Normalize(Path.GetRelativePath(_root, file)));
     }
+
+    private static IEnumerable<string> ListFolders(string name) =>
+        name.Index().Where(each => each.Item == '/').Select(slash => name[..slash.Index]);
 
     // A RAW file cannot be stored. Hidden files, and images with names such as a.jpg.bak, belong to other programs.
     private bool LooksExported(string file) =>

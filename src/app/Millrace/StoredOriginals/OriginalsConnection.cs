@@ -132,7 +132,7 @@ internal sealed record OriginalsConnection(OriginalsClient Originals, ParseResul
     {
         if (parsed.GetValue(KeyFile) is not { } file) return null;
         if (parsed.GetValue(Tenant) is not null)
-            Console.Error.WriteLine($"millrace: warning: the API key selects the tenant, not {Tenant.Name}.");
+            throw new UsageException("Specify either --key-file or --tenant, because an API key has its own tenant.");
         return SecretFile.Read(file.FullName, "an API key");
     }
 
