@@ -44,13 +44,7 @@ internal static class MigrateCommand
             return RoleHost.Fail("Specify --data, or --settings and --tenant. --dry-run lists the tenants.");
         await using var app = Compose(parsed.GetValue(SettingsFile), parsed.GetValue(Data)).Build();
         using var hidden = new HiddenOriginals(app.Services);
-        if (!await hidden.HasSourcesAsync(cancel))
-        {
-            return RoleHost.Fail(app.Services.GetService<SharedOriginalsStore>() is null
-                ? "The settings have no bucket to move to. Set Storage:Originals or Storage:S3 first."
-                : "Storage:Originals:S3 and Storage:S3 name the same bucket, so there is nothing to move. To move the "
-                    + "originals, set Storage:Originals:S3 to another bucket or prefix.");
-        }
+        if (!await hidden.HasSourcesAsync(cancel)) return RoleHost.Fail(ExplainMissingSource(app.Services));
         var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
             .ToListAsync(cancel);
         var counts = await PrintCountsAsync(owners, cancel);
@@ -61,6 +55,12 @@ internal static class MigrateCommand
         if (counts.Sum() > 0) RecordBuckets(parsed.GetValue(Data), app.Configuration);
         return await MigrateAsync(owners, (int)counts.Sum(), hidden, parsed.GetValue(Concurrency), cancel);
     }
+
+    private static string ExplainMissingSource(IServiceProvider services) =>
+        services.GetService<SharedOriginalsStore>() is null
+            ? "The settings have no bucket to move to. Set Storage:Originals or Storage:S3 first."
+            : "Storage:Originals:S3 and Storage:S3 name the same bucket, so there is nothing to move. To move the "
+                + "originals, set Storage:Originals:S3 to another bucket or prefix.";
 
     private static void RejectServerWithoutBucket(string? data, IConfiguration settings)
     {
