@@ -26,13 +26,15 @@ internal sealed class MissingBucket(
     public async ValueTask RequireAsync(CancellationToken cancellationToken)
     {
         if (feed is null || reader is null) return;
-        if (shared is not null) await MarkAsync(cancellationToken);
-        else if (await CheckRecentlyAsync().WaitAsync(cancellationToken))
+        if (shared is not null)
         {
-            throw new ObjectStoreException(
-                ObjectStoreFault.Unavailable,
-                "Other edges store originals in a bucket. Restart this edge with the region's Storage:Originals.");
+            await MarkAsync(cancellationToken);
+            return;
         }
+        if (!await CheckRecentlyAsync().WaitAsync(cancellationToken)) return;
+        throw new ObjectStoreException(
+            ObjectStoreFault.Unavailable,
+            "Other edges store originals in a bucket. Restart this edge with the region's Storage:Originals.");
     }
 
     public async Task<bool> ExistsAsync(CancellationToken cancellationToken)
