@@ -34,6 +34,8 @@ public sealed class MigrateTests(BucketServerTests.Bucket bucket) : IClassFixtur
         ];
         if (section != "Storage__S3") environment = [.. environment, ("Storage__Originals__Region", "local")];
 
+        string[] byName = ["originals", "migrate", "--data", data.Path, "--tenant", "Acme"];
+        Assert.Equal(2, (await MillraceProcess.RunAsync(byName, null, environment)).ExitCode);
         for (var run = 0; run < 2; run++)
         {
             var migrate =

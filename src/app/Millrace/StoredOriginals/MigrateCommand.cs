@@ -47,6 +47,7 @@ internal static class MigrateCommand
         if (!await hidden.HasSourcesAsync(cancel)) return RoleHost.Fail(ExplainMissingSource(app.Services));
         var owners = await hidden.ListAsync(cancel).Where(each => named.Length == 0 || named.Contains(each.Tenant))
             .ToListAsync(cancel);
+        RejectUnknown(named.Except(owners.Select(owner => owner.Tenant)));
         var counts = await PrintCountsAsync(owners, cancel);
         if (parsed.GetValue(DryRun)) return ExitCode.Done;
         RejectServerWithoutBucket(parsed.GetValue(Data)?.FullName, app.Configuration);
@@ -54,6 +55,14 @@ internal static class MigrateCommand
         await CopyPeaksAsync(owners.Select(owner => owner.Library).Distinct(), named, hidden, cancel);
         if (counts.Sum() > 0) RecordBuckets(parsed.GetValue(Data), app.Configuration);
         return await MigrateAsync(owners, (int)counts.Sum(), hidden, parsed.GetValue(Concurrency), cancel);
+    }
+
+    private static void RejectUnknown(IEnumerable<string> tenants)
+    {
+        if (tenants.FirstOrDefault() is not { } tenant) return;
+        throw new UsageException(
+            $"--tenant: No tenant with the ID '{tenant}' has stored originals here. Without this option, --dry-run "
+            + "lists the IDs.");
     }
 
     private static string ExplainMissingSource(IServiceProvider services) =>
