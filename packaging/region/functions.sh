@@ -20,6 +20,7 @@ configure_database() {
 # start_roles: after `millrace move --final`, sends the hosts their files and the server's seal, and starts all roles.
 start_roles() (
   [ -s secrets/owner.token ] || { echo "start_roles: run 'millrace move --final' first" >&2; exit 1; }
+  [ -e .move/marker ] || { echo "start_roles: the server has been used since the final copy; repeat 'millrace move --final'" >&2; exit 1; }
   millrace init region --out . >/dev/null && . ./region.env || exit
   # start ROLE HOSTS
   start() {

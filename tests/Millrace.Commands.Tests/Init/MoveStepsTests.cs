@@ -26,6 +26,9 @@ public sealed class MoveStepsTests
         var output = await admin.ExpectAsync("""
             cd region && . ./region.env
             echo token >secrets/owner.token
+            mkdir .move && ln -s "$PWD/moved-to-region" .move/marker
+            if start_roles; then exit 9; fi
+            touch moved-to-region
             echo other | tee ../lib/millrace-manage/seal >../lib/millrace-bill/seal
             if start_roles >/dev/null; then exit 9; fi
             echo other >secrets/seal

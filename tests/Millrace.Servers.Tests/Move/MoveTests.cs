@@ -58,6 +58,7 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
             await engines.S3.GetObjectAsync(Bucket, $"{_site.Name}/future/replaced", Cancel);
         Assert.Equal(2, replaced.ResponseStream.ReadByte());
         Assert.Contains("moved-to-region", await _site.RunAsync(2, [.. MillraceProcess.ServeArguments(_site["data"])]));
+        Assert.Equal(_site["data/moved-to-region"], new FileInfo(_site["region/.move/marker"]).LinkTarget);
         Assert.Contains("0 new or changed", await _site.MoveAsync(0, Final));
         await AssertManagementAsync();
         Assert.Contains("database has data of its own", await _site.MoveAsync(2, Final));

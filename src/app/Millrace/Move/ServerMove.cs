@@ -47,6 +47,7 @@ internal sealed class ServerMove(SourceServer server, TargetRegion region, bool 
         await CopyRestAsync(database, bucket, journal, ids);
         if (objects is not null) await objects.RequireUnchangedAsync();
         MovedServer.Mark(server.Data, region.Name);
+        region.LinkMarker(Path.Combine(server.Data, MovedServer.MarkerName));
         await database.FinishAsync(cancel);
         await bucket.FinishAsync();
         Console.Out.WriteLine($"next: start the roles: cd {region.GetPath("")} && . ./region.env && start_roles");

@@ -62,6 +62,8 @@ internal sealed class SourceServer : IDisposable
     public static SourceServer Open(string data, bool mustBeStopped)
     {
         if (!Directory.Exists(data)) throw new UsageException($"--data: '{data}' does not exist.");
+        if (!Directory.Exists(Path.Combine(data, "queue")))
+            throw new UsageException($"--data: '{data}' is not the data directory of a server.");
         var start = StartRecord.Read(data) ?? throw new UsageException(
             $"--data: '{data}' has no {StartRecord.FileName}, which says where the server's settings are. Start this "
             + "version of 'millrace serve' there once, with its usual options.");

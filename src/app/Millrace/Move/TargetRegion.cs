@@ -65,6 +65,14 @@ internal sealed class TargetRegion
 
     public void SaveOwnerToken(string token) => Secrets.Write(TokenName, token);
 
+    /// <summary>Lets <c>start_roles</c> see the server's marker, which is deleted to go back.</summary>
+    public void LinkMarker(string marker)
+    {
+        var link = GetPath($"{MoveJournal.DirectoryName}/marker");
+        File.Delete(link);
+        File.CreateSymbolicLink(link, marker);
+    }
+
     /// <summary>Returns management's connection settings.</summary>
     public StoreOptions ReadDatabase()
     {

@@ -100,9 +100,11 @@ public sealed class DatabaseImport(StoreOptions target, string server, TimeProvi
         var owner = await ImportMark.FindServerAsync(db, cancellationToken);
         if (owner == server) return;
         if (!await db.Database.SqlQueryRaw<bool>(HasTablesSql).SingleAsync(cancellationToken)) return;
-        var cause = owner is null ? "its roles have started" : "another server is being moved into it";
+        var cause = owner is null
+            ? "its roles have started. If they serve this server's tenants, the move is complete"
+            : "another server is being moved into it. Check --data";
         throw new ManagementStoreException(
-            $"The region's database has data of its own, because {cause}. To discard that data, stop the roles, and "
-            + "drop and create the database.");
+            $"The region's database has data of its own, because {cause}. Starting again discards the region's "
+            + "database, bucket and ledger. See 'Go back' in docs/operate/move-to-a-region.md.");
     }
 }
