@@ -178,7 +178,7 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         await RunAtAsync(FirstMonth.AddMonths(3).AddHours(2), () => BillAsync(periods[^1..], mirror));
         var expected = ReadInvoices("server");
         Assert.Equal(periods.Length, expected.Count);
-        Assert.All(expected, invoice => Assert.Contains("stored-bytes", invoice));
+        Assert.All(expected, invoice => Assert.Contains("StoredBytes", invoice));
         Assert.Equal(expected, ReadInvoices("moved"));
         expected.ForEach(invoice => output.WriteLine($"the same invoice: {invoice}"));
 
