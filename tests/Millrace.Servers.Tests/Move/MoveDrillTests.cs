@@ -22,6 +22,7 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
             "PlainSources": true }] } }
         """;
 
+    private static readonly (string, string) SiteVariable = ("Pictures__Site", "Acme");
     private static readonly string[] Roles = ["manage", "worker", "edge@e1", "edge@e2", "webhooks"];
 
     private readonly MoveSite _site = new(engines);
@@ -56,6 +57,7 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         Assert.All(expected.Zip(found), pair => Assert.Equal(pair.First, pair.Second));
         output.WriteLine($"{expected.Count} observations are the same");
         await CompareInvoicesAsync(tenant.Id);
+        _site.Environment = [.. _site.Environment, SiteVariable];
         Assert.Contains("data of its own", await _site.MoveAsync(2, "--final"));
     }
 
@@ -111,7 +113,7 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         await StoredOriginals.AddAsync(_site["data"], tenant.Id, paths, _now - FirstMonth.AddMonths(1).AddDays(14));
         await _site.RunAsync(0, "bill", "seal", "--data", _site["data"]);
         await _site.RunAsync(0, "bill", "--period", $"{FirstMonth:yyyy-MM}", "--data", _site["data"]);
-        _site.Environment = [.. _site.Environment, ("Pictures__Site", "Acme")];
+        _site.Environment = [.. _site.Environment, SiteVariable];
     }
 
     private async Task MoveUnderLoadAsync(DrillTenant tenant)
