@@ -120,7 +120,9 @@ public sealed class AdminCommandTests(ManagedServer server) : IClassFixture<Mana
         Assert.Single(JsonNode.Parse(first.Output)!.AsArray());
         Assert.Contains("--limit", first.Errors, StringComparison.Ordinal);
         Assert.Equal(1, misspelled.Code);
-        Assert.Equal("""[{"id":"old"}]""", (await server.GetAsync($"{tenant}/signing-pairs"))["items"]!.ToJsonString());
+        var kept = Assert.Single((await server.GetAsync($"{tenant}/signing-pairs"))["items"]!.AsArray())!.AsObject();
+        Assert.Equal(["id", "createdAt"], kept.Select(field => field.Key));
+        Assert.Equal("old", (string?)kept["id"]);
     }
 
     [Fact]
