@@ -19,7 +19,7 @@ public static partial class UrlOptionCatalogue
         Create("pages", ["pgs"], "an integer from 1 to 100",
             "Number of pages or frames to use, starting at the index specified by the page option. The pages are "
             + "stacked vertically. Default: 1.",
-            SetInteger(1, 100, (t, v) => t with { Pages = v }), "Only one page of a PDF is used."),
+            SetInteger(1, 100, (t, v) => t with { Pages = v })),
         Create("enforce_thumbnail", ["eth"], BooleanSyntax,
             "Uses the embedded thumbnail of an AVIF image, if present, instead of the main image. Default: false.",
             SetBoolean((t, v) => t with { Thumbnail = v }), "HEIC thumbnails are not used."),
