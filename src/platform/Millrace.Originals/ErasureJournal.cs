@@ -60,21 +60,21 @@ public sealed class ErasureJournal(OriginalLibrary library, string tenant, strin
     }
 
     /// <summary>Removes a batch from the index and deletes its files. This can be repeated.</summary>
-    /// <returns>The files that the index still listed.</returns>
-    public async Task<IReadOnlyList<ErasedFile>> RemoveAsync(ErasureBatch batch, CancellationToken cancellationToken)
+    /// <returns>The number of files that the index still listed.</returns>
+    public async Task<int> RemoveAsync(ErasureBatch batch, CancellationToken cancellationToken)
     {
-        List<ErasedFile> removed = [];
+        var removed = 0;
         await library.Trash.EditAsync(tenant, async (editor, trash, canceled) =>
         {
-            removed.Clear();
+            removed = 0;
             foreach (var file in batch.Files)
             {
                 var wasListed = file.TrashId is { } id
                     ? await trash.EraseAsync(id, canceled)
                     : await editor.EraseAsync(file.Original, canceled);
-                if (wasListed) removed.Add(file);
+                if (wasListed) removed++;
             }
-            return removed.Count;
+            return removed;
         });
         var files = batch.Files.Select(file => OriginalKeys.Content(tenant, file.Original.Version));
         await LeftoverFiles.DeleteAsync(_store, files, cancellationToken);
@@ -114,5 +114,6 @@ public sealed class ErasureJournal(OriginalLibrary library, string tenant, strin
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ErasureBatch))]
+[JsonSerializable(typeof(TallyEntry))]
 [JsonSerializable(typeof(string[]))]
 internal sealed partial class ErasureJson : JsonSerializerContext;

@@ -92,12 +92,12 @@ public sealed class UnfinishedUploads(IObjectStore store)
     }
 
     /// <summary>Lists a tenant's unfinished uploads.</summary>
-    public async IAsyncEnumerable<UnfinishedUpload> ListAsync(
+    public async IAsyncEnumerable<(UploadId Id, string Path)> ListAsync(
         string tenant, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var (_, id) in ListIdsAsync($"{Records}{tenant}/", cancellationToken))
         {
-            if (await FindAsync(tenant, id, cancellationToken) is { } upload) yield return upload;
+            if (await FindAsync(tenant, id, cancellationToken) is { } upload) yield return (id, upload.Path);
         }
     }
 
@@ -105,21 +105,16 @@ public sealed class UnfinishedUploads(IObjectStore store)
     public IAsyncEnumerable<string> ListTenantsAsync(CancellationToken cancellationToken) =>
         ListIdsAsync(Records, cancellationToken).Select(upload => upload.Tenant).Distinct();
 
-    /// <summary>Deletes a tenant's uploads to certain paths with all their bytes, and returns their number.</summary>
-    public async Task<int> DeleteAsync(
-        string tenant, Func<string, bool> matchesPath, CancellationToken cancellationToken)
+    /// <summary>Deletes some of a tenant's uploads with all their bytes.</summary>
+    public async Task DeleteAsync(string tenant, Func<UploadId, bool> isSelected, CancellationToken cancellationToken)
     {
-        var count = 0;
         await foreach (var (_, id) in ListIdsAsync($"{Records}{tenant}/", cancellationToken))
         {
-            if (await FindAsync(tenant, id, cancellationToken) is not { } upload || !matchesPath(upload.Path)) continue;
-            await DeleteAsync(tenant, id, cancellationToken);
-            count++;
+            if (isSelected(id)) await DeleteAsync(tenant, id, cancellationToken);
         }
         await foreach (var (_, id) in ListIdsAsync($"{UploadParts.Prefix}{tenant}/", cancellationToken).Distinct())
             await DeleteIfOrphanedAsync(tenant, id, cancellationToken);
         await store.DeleteUnlistedAsync($"{UploadParts.Prefix}{tenant}/", hashes: null, cancellationToken);
-        return count;
     }
 
     /// <summary>Lists the uploads of all tenants that have a record, parts or a receipt, possibly repeatedly.</summary>

@@ -1,6 +1,7 @@
 using Millrace.Core.Objects;
 using Millrace.Core.Webhooks;
 using Millrace.Edge.Erasure;
+using Millrace.Edge.Originals;
 using Millrace.Edge.Tasks;
 using Millrace.Edge.Tests.Originals;
 using Millrace.Originals;
@@ -61,13 +62,38 @@ public sealed class InterruptedErasureTests
         Assert.Equal((1, 1), (result.Originals, result.Events));
     }
 
+    [Fact]
+    public async Task Erasure_InterruptedAtAnyCall_CountsEachItemOnce()
+    {
+        var wasInterrupted = true;
+        for (var call = 1; wasInterrupted; call++)
+        {
+            await using var edge = await ErasureEdge.StartAsync();
+            await edge.UploadAsync(Seller + "event.png", 4, Private);
+            await edge.Server.FillAsync();
+            var upload = UploadId.Create(edge.Time.GetUtcNow(), OriginalRequest.Hash("url"), length: 9);
+            var uploads = edge.Server.Get<OriginalLibraries>().All[0].Unfinished;
+            await uploads.TryCreateAsync(KeyServer.Tenant, upload, new(Seller + "part.png", ""), null);
+            var id = await edge.AcceptAsync(Seller);
+            edge.Store.Interrupt(call);
+            var failure = await Record.ExceptionAsync(edge.RunOnceAsync);
+            wasInterrupted = edge.Store.HasFailed;
+            Assert.Equal(wasInterrupted, failure is ObjectStoreException);
+            edge.Store.Heal();
+
+            var result = await edge.FinishAsync(id);
+
+            Assert.Equal((call, new ErasureDto(3, 1, 2, 1, 1, Complete: true)), (call, result));
+        }
+    }
+
     /// <summary>Does what an erasure has done when it is killed before its purge.</summary>
     internal static async Task RemoveAsync(ErasureEdge edge, string selected)
     {
         var (library, selection) = (edge.Server.Get<OriginalLibraries>().All[0], new OriginalSelection(selected));
         var journal = new ErasureJournal(library, KeyServer.Tenant, selection.Hash);
         var files = await selection.ListAsync(library, KeyServer.Tenant, Cancel).ToListAsync(Cancel);
-        Assert.NotEmpty(await journal.RemoveAsync(await journal.OpenBatchAsync(files, Cancel), Cancel));
+        Assert.NotEqual(0, await journal.RemoveAsync(await journal.OpenBatchAsync(files, Cancel), Cancel));
     }
 
     private static async Task InterruptEverywhereAsync(int seed)

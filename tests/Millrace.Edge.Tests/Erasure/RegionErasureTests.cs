@@ -150,6 +150,22 @@ public sealed class RegionErasureTests : IDisposable
         Assert.Equal(404, (await us.SendAsync("GET", job + "/result")).Status);
     }
 
+    // Both regions have listed the file before either has removed it.
+    [Fact]
+    public async Task Erasure_InASharedBucket_CountsAFileForOnlyOneRegion()
+    {
+        await using var eu = await StartRegionAsync(new("eu"), _store);
+        await using var us = await StartRegionAsync(new("us"), _store);
+        var erasure = new ErasureState { Id = new(KeyServer.Tenant, "subject", Guid.NewGuid()) };
+        ErasedItem both = new(ErasedKind.Original, "a"), late = new(ErasedKind.Original, "b");
+
+        await us.Get<ErasureCounter>().AddAsync(erasure, us.Get<OriginalLibraries>().All[1], [both], Cancel);
+        await eu.Get<ErasureCounter>().AddAsync(erasure, eu.Get<OriginalLibraries>().All[1], [both, late], Cancel);
+
+        Assert.Equal(1, (await us.Get<ErasureCounter>().SumAsync(erasure, Cancel)).Originals);
+        Assert.Equal(1, (await eu.Get<ErasureCounter>().SumAsync(erasure, Cancel)).Originals);
+    }
+
     private static RegionInfo Describe(string name, OriginalsServer edge) =>
         new(name, new(edge.Keys.Server.App.Urls.First()));
 

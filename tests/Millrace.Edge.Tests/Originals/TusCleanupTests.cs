@@ -66,7 +66,7 @@ public sealed class TusCleanupTests
     }
 
     [Fact]
-    public async Task DeleteByPath_AfterACrashOrDuringAWrite_LeavesNoBytes()
+    public async Task Delete_AfterACrashOrDuringAWrite_LeavesNoBytes()
     {
         var store = new MemoryObjectStore();
         var uploads = new UnfinishedUploads(store);
@@ -75,10 +75,10 @@ public sealed class TusCleanupTests
         var id = await StoreAsync(uploads, "shop", "erased");
         store.Heal();
         store.Failure = new(1, Happens: true, Lasts: true);
-        await Assert.ThrowsAnyAsync<IOException>(() => uploads.DeleteAsync("shop", path => path == "erased", None));
+        await Assert.ThrowsAnyAsync<IOException>(() => uploads.DeleteAsync("shop", id.Equals, None));
         store.Heal();
 
-        await uploads.DeleteAsync("shop", path => path == "erased", None);
+        await uploads.DeleteAsync("shop", id.Equals, None);
         Assert.Equal(kept, ListKeys(store));
 
         Assert.False(await uploads.AppendAsync("shop", id, 10, new byte[10]));

@@ -45,6 +45,7 @@ public static class ErasureComposition
         services.AddSingleton<CacheEraser>().AddSingleton<PurgeReceipts>().AddSingleton<UpgradeMark>();
         services.AddSingleton<ErasureRecords>().AddSingleton<ErasureRequests>().AddSingleton<RegionErasureClient>();
         services.AddSingleton<FileStage>().AddSingleton<SearchStage>().AddSingleton<JobFiles>();
+        services.AddSingleton<ErasureCounter>();
         services.AddSingleton<ITaskHandler, ErasureHandler>().AddSingleton<ITaskHandler, TenantEraser>();
         services.AddSingleton<ITaskHandler, Takeover>().AddSingleton<EraseEndpoint>();
         return services.AddHostedService(provider => provider.GetRequiredService<PurgeReceipts>());

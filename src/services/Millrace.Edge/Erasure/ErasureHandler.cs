@@ -13,8 +13,9 @@ namespace Millrace.Edge.Erasure;
 /// Each step can be repeated, and none destroys what a later step needs to find its objects.
 /// </summary>
 internal sealed partial class ErasureHandler(
-    ErasureRecords records, FileStage files, SearchStage search, JobEraser jobs, OriginalLibraries libraries,
-    MissingBucket missingBucket, TimeProvider time, ILogger<ErasureHandler> log) : ITaskHandler
+    ErasureRecords records, FileStage files, SearchStage search, ErasureCounter counter, JobEraser jobs,
+    OriginalLibraries libraries, MissingBucket missingBucket, TimeProvider time, ILogger<ErasureHandler> log)
+    : ITaskHandler
 {
     /// <summary>The time for which a result and its journal's hashes are kept. It allows for other clocks.</summary>
     public static readonly TimeSpan ResultLifetime = ErasureId.Lifetime + TimeSpan.FromHours(1);
@@ -51,10 +52,6 @@ internal sealed partial class ErasureHandler(
             LogFailed(run.Tenant, exception.Message);
             erasures.ForEach(erasure => erasure.Obstacle = FailingStore);
         }
-        finally
-        {
-            await run.SaveCountsAsync();
-        }
         return await Task.WhenAll(erasures.Select(erasure => ScheduleAsync(erasure, cancellationToken)));
     }
 
@@ -69,7 +66,6 @@ internal sealed partial class ErasureHandler(
         await run.ForEachAsync(run.In(ErasureStage.Accepted), erasure => BeginAsync(erasure, run.Canceled));
         await files.RunAsync(run);
         await search.RunAsync(run);
-        await run.SaveCountsAsync();
         await run.ForEachAsync(run.In(ErasureStage.Jobs), erasure => EraseJobsAsync(erasure, run.Canceled));
         await ScrubAsync(run);
     }
@@ -109,7 +105,7 @@ internal sealed partial class ErasureHandler(
         await run.ForEachAsync(erasures.FindAll(erasure => erasure.Obstacle is null), async erasure =>
         {
             var keepsVersions = erasure.GetLibraries(libraries).Any(versioned.Contains);
-            var counts = erasure.Counts.Add(await records.SumCountsAsync(erasure.Id, run.Canceled));
+            var counts = await counter.SumAsync(erasure, run.Canceled);
             var result = counts with { VersionsRemain = keepsVersions ? true : null };
             await records.CompleteAsync(erasure.Id, result, run.Canceled);
             if (!erasure.IsDryRun) LogComplete(erasure.Id.Cursor, run.Tenant);
@@ -134,6 +130,7 @@ internal sealed partial class ErasureHandler(
     private async Task ForgetAsync(ErasureState erasure, CancellationToken cancellationToken)
     {
         var id = erasure.Id;
+        await counter.ForgetAsync(erasure, cancellationToken);
         await records.DeleteAsync(id, cancellationToken);
         var open = records.ListOpenAsync(id.Tenant, cancellationToken);
         if (await open.AnyAsync(other => other.Subject == id.Subject, cancellationToken)) return;

@@ -10,16 +10,13 @@ internal sealed record ErasureStatus(string? Selected, bool HasBegun, string Wai
 
 /// <summary>
 /// Stores the status of each unfinished erasure under <c>erasures/{tenant}/open/</c>, and the result of each complete
-/// one under <c>erasures/{tenant}/complete/</c>. The key of a task changes, so requests read these instead. Runs can
-/// overlap, so each stores what it has erased under <c>erasures/{tenant}/counts/</c>. Methods throw
-/// <see cref="ObjectStoreException"/> if the store fails.
+/// one under <c>erasures/{tenant}/complete/</c>. The key of a task changes, so requests read these instead. Methods
+/// throw <see cref="ObjectStoreException"/> if the store fails.
 /// </summary>
 internal sealed class ErasureRecords(IObjectStore store)
 {
     private const string Open = "open/";
     private const string Complete = "complete/";
-    private const string Counts = "counts/";
-    private const int ConcurrencyMax = 16;
 
     public static string GetPrefix(string tenant) => $"erasures/{JobKeys.EncodeTenant(tenant)}/";
 
@@ -53,21 +50,6 @@ internal sealed class ErasureRecords(IObjectStore store)
     public Task WriteStatusAsync(ErasureId id, ErasureStatus status, CancellationToken cancellationToken) =>
         WriteAsync(GetKey(Open, id), status, PutMode.Replace, cancellationToken);
 
-    public Task WriteCountsAsync(ErasureId id, Guid run, ErasureDto counts, CancellationToken cancellationToken) =>
-        WriteAsync(ObjectKey.Parse($"{GetKey(Counts, id)}/{run:N}"), counts, PutMode.Replace, cancellationToken);
-
-    /// <summary>Returns what all runs have erased.</summary>
-    public async Task<ErasureDto> SumCountsAsync(ErasureId id, CancellationToken cancellationToken)
-    {
-        var sum = ErasureDto.Nothing;
-        await foreach (var heads in ListCountsAsync(id, cancellationToken).Chunk(ConcurrencyMax))
-        {
-            var runs = await Task.WhenAll(heads.Select(head => ReadAsync<ErasureDto>(head.Key, cancellationToken)));
-            sum = runs.OfType<ErasureDto>().Aggregate(sum, (total, run) => total.Add(run));
-        }
-        return sum;
-    }
-
     /// <summary>Stores the result, unless another edge has done so, and deletes the status.</summary>
     public async Task CompleteAsync(ErasureId id, ErasureDto result, CancellationToken cancellationToken)
     {
@@ -77,14 +59,9 @@ internal sealed class ErasureRecords(IObjectStore store)
 
     public async Task DeleteAsync(ErasureId id, CancellationToken cancellationToken)
     {
-        await foreach (var head in ListCountsAsync(id, cancellationToken))
-            await store.DeleteAsync(head.Key, cancellationToken);
         await store.DeleteAsync(GetKey(Open, id), cancellationToken);
         await store.DeleteAsync(GetKey(Complete, id), cancellationToken);
     }
-
-    private IAsyncEnumerable<ObjectHead> ListCountsAsync(ErasureId id, CancellationToken cancellationToken) =>
-        store.ListAsync($"{GetKey(Counts, id)}/", after: null, cancellationToken);
 
     private static ObjectKey GetKey(string folder, ErasureId id) =>
         ObjectKey.Parse($"{GetPrefix(id.Tenant)}{folder}{id.Subject}.{id.Task:N}");

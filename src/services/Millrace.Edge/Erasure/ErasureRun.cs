@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using Millrace.Originals;
 
 namespace Millrace.Edge.Erasure;
@@ -14,9 +12,6 @@ internal sealed class ErasureRun(
     private readonly Lazy<Task<List<(string Subject, OriginalSelection? Selection)>>> _begun =
         new(() => ListBegunAsync(records, tenant, canceled));
 
-    private readonly Guid _id = new(RandomNumberGenerator.GetBytes(16));
-    private readonly ConcurrentDictionary<ErasureState, ErasureDto> _saved = [];
-
     public string Tenant => tenant;
 
     public IReadOnlyList<ErasureState> Erasures => erasures;
@@ -30,16 +25,6 @@ internal sealed class ErasureRun(
     public Task ForEachAsync<T>(IEnumerable<T> items, Func<T, Task> act) => Parallel.ForEachAsync(
         items, new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax, CancellationToken = canceled },
         async (item, _) => await act(item));
-
-    /// <summary>Stores what this run has erased so far. A shutdown does not cancel that.</summary>
-    public Task SaveCountsAsync() => Parallel.ForEachAsync(
-        erasures.Where(erasure => erasure.Erased != _saved.GetValueOrDefault(erasure, ErasureDto.Nothing)),
-        new ParallelOptions { MaxDegreeOfParallelism = ConcurrencyMax },
-        async (erasure, none) =>
-        {
-            await records.WriteCountsAsync(erasure.Id, _id, erasure.Erased, none);
-            _saved[erasure] = erasure.Erased;
-        });
 
     /// <summary>
     /// Ends an erasure that another edge has completed, and returns whether it did. Call this between finding objects

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Millrace.Edge.Tasks;
 using Millrace.Originals;
-using static Millrace.Edge.Erasure.ErasureDto;
 
 namespace Millrace.Edge.Erasure;
 
@@ -48,11 +47,8 @@ internal sealed class ErasureState
     /// <summary>The jobs that have been found, but could not be erased yet.</summary>
     public List<Guid> Jobs { get; init; } = [];
 
-    /// <summary>What a repeated run would find again: the running jobs, or all that a dry run has found.</summary>
-    public ErasureDto Counts { get; set; } = Nothing;
-
-    /// <summary>What this run has erased. It is stored separately, because a run's state can be discarded.</summary>
-    [JsonIgnore] public ErasureDto Erased { get; private set; } = Nothing;
+    /// <summary>What a dry run has found, or the one job. Other erasures count in an <see cref="ErasureTally"/>.</summary>
+    public ErasureDto Counts { get; set; } = ErasureDto.Nothing;
 
     /// <summary>The number of removed files, which only shows the progress.</summary>
     public int Files { get; set; }
@@ -82,46 +78,16 @@ internal sealed class ErasureState
     public IEnumerable<OriginalLibrary> GetLibraries(OriginalLibraries libraries) =>
         SkipsSharedStore ? [libraries.All[0]] : libraries.All;
 
-    public void Count(ErasedFile file)
-    {
-        Files++;
-        Add(file.TrashId is null ? Nothing with { Originals = 1 } : Nothing with { TrashEntries = 1 });
-    }
-
-    /// <summary>Counts a job or an event. This method is thread-safe.</summary>
-    /// <param name="job">The ID of the job, or null for an event.</param>
-    /// <param name="isRunning">Whether the job must be erased again later.</param>
-    public void Count(Guid? job, bool isRunning)
+    /// <summary>Adds to <see cref="Jobs"/>. This method is thread-safe.</summary>
+    public void AwaitJob(Guid job)
     {
         lock (Jobs)
         {
             // A page is repeated after a failure.
-            if (job is { } known && Jobs.Contains(known)) return;
-            if (!isRunning)
-            {
-                Add(job is null ? Nothing with { Events = 1 } : Nothing with { Jobs = 1 });
-                return;
-            }
-            Jobs.Add(job!.Value);
-            Counts = Counts with { Jobs = Counts.Jobs + 1 };
+            if (!Jobs.Contains(job)) Jobs.Add(job);
         }
-    }
-
-    /// <summary>Counts unfinished or temporary uploads. This method is thread-safe.</summary>
-    public void CountUploads(int count)
-    {
-        if (count > 0) Add(Nothing with { Uploads = count });
     }
 
     public DurableTask ToTask() =>
         new(TaskKinds.Erasure, Id.Tenant, Id.Task) { State = JsonSerializer.Serialize(this, ApiJson.Options) };
-
-    private void Add(ErasureDto found)
-    {
-        lock (Jobs)
-        {
-            if (IsDryRun) Counts = Counts.Add(found);
-            else Erased = Erased.Add(found);
-        }
-    }
 }

@@ -9,7 +9,7 @@ namespace Millrace.Edge.Erasure;
 /// Does <see cref="ErasureStage.Files"/>. In a run, each erasure removes one batch from each library, and all of them
 /// share one purge of the caches.
 /// </summary>
-internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
+internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches, ErasureCounter counter)
 {
     private const int BatchSize = 500;
 
@@ -29,7 +29,6 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
         await run.ForEachAsync(run.In(ErasureStage.Files).Where(each => each.IsDryRun), each => CountAsync(run, each));
         var steps = run.In(ErasureStage.Files).ConvertAll(erasure => new Step(erasure));
         await run.ForEachAsync(steps, step => RemoveAsync(run, step));
-        await run.SaveCountsAsync();
         steps.RemoveAll(step => step.Erasure.Stage == ErasureStage.Complete);
         if (steps.Count == 0) return;
         var last = steps.FindAll(step => !step.HasMore);
@@ -51,12 +50,21 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
         erasure.Counts = ErasureDto.Nothing;
         foreach (var library in erasure.GetLibraries(libraries))
         {
-            await foreach (var file in selection.ListAsync(library, run.Tenant, run.Canceled)) erasure.Count(file);
-            var uploads = await library.Unfinished.ListAsync(run.Tenant, run.Canceled)
-                .CountAsync(upload => selection.Matches(upload.Path), run.Canceled);
-            erasure.CountUploads(uploads);
+            await foreach (var files in selection.ListAsync(library, run.Tenant, run.Canceled).Chunk(BatchSize))
+                await counter.AddAsync(erasure, library, [.. files.Select(ToItem)], run.Canceled);
+            await CountUploadsAsync(run, erasure, library);
         }
         erasure.Stage = ErasureStage.Search;
+    }
+
+    private async Task<List<UploadId>> CountUploadsAsync(ErasureRun run, ErasureState erasure, OriginalLibrary library)
+    {
+        var uploads = await library.Unfinished.ListAsync(run.Tenant, run.Canceled)
+            .Where(upload => erasure.Selection!.Matches(upload.Path)).Select(upload => upload.Id)
+            .ToListAsync(run.Canceled);
+        var items = uploads.ConvertAll(id => new ErasedItem(ErasedKind.Upload, id.ToString()));
+        await counter.AddAsync(erasure, library, items, run.Canceled);
+        return uploads;
     }
 
     private async Task RemoveAsync(ErasureRun run, Step step)
@@ -75,14 +83,14 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
 
             // The mark follows the listing, so it also reaches the events of files that were stored since the start.
             await MarkAsync(erasure, run.Canceled);
+            await counter.AddAsync(erasure, library, files.ConvertAll(ToItem), run.Canceled);
             await RemoveAsync(journals[0], await journals[0].OpenBatchAsync(files, run.Canceled));
             step.HasMore |= files.Count == BatchSize;
         }
 
         async Task RemoveAsync(ErasureJournal journal, ErasureBatch batch)
         {
-            // A shutdown would otherwise lose the count of files that have left the index.
-            foreach (var file in await journal.RemoveAsync(batch, CancellationToken.None)) erasure.Count(file);
+            erasure.Files += await journal.RemoveAsync(batch, run.Canceled);
             step.Batches.Add((journal, batch));
             step.Purges.AddRange(batch.Files.SelectMany(file => GetPurges(run.Tenant, file.Original)));
         }
@@ -111,9 +119,9 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
         if (step.HasMore || erasure.Obstacle is not null || !await IsEmptyAsync(run, erasure)) return;
         foreach (var library in erasure.GetLibraries(libraries))
         {
-            if (erasure.Selection is not { } selection) continue;
-            var uploads = await library.Unfinished.DeleteAsync(run.Tenant, selection.Matches, run.Canceled);
-            erasure.CountUploads(uploads);
+            if (erasure.Selection is null) continue;
+            var uploads = await CountUploadsAsync(run, erasure, library);
+            await library.Unfinished.DeleteAsync(run.Tenant, uploads.Contains, run.Canceled);
         }
         erasure.Stage = ErasureStage.Search;
     }
@@ -135,6 +143,9 @@ internal sealed class FileStage(OriginalLibraries libraries, CacheEraser caches)
     private static IAsyncEnumerable<ErasedFile> ListAsync(
         ErasureRun run, ErasureState erasure, OriginalLibrary library) =>
         erasure.Selection?.ListAsync(library, run.Tenant, run.Canceled) ?? AsyncEnumerable.Empty<ErasedFile>();
+
+    private static ErasedItem ToItem(ErasedFile file) =>
+        new(file.TrashId is null ? ErasedKind.Original : ErasedKind.TrashEntry, file.Original.Version.ToString());
 
     private static IEnumerable<OriginalPurge> GetPurges(string tenant, StoredOriginal original)
     {

@@ -14,7 +14,7 @@ namespace Millrace.Edge.Erasure;
 /// </summary>
 internal sealed class SearchStage(
     IObjectStore store, OriginalLibraries libraries, UploadEventEraser events, JobFiles jobFiles, JobEraser jobs,
-    TimeProvider time)
+    ErasureCounter counter, TimeProvider time)
 {
     public const int PageSize = 1_000;
 
@@ -33,7 +33,8 @@ internal sealed class SearchStage(
         {
             var (keys, next) = await ListPageAsync(run, erasures[0].Position);
             var matches = await FindAsync(run, keys, matchers);
-            await run.ForEachAsync(matches.SelectMany(match => match.Erasures).Distinct(), run.SkipIfCompleteAsync);
+            var affected = matches.SelectMany(match => match.Erasures).Distinct();
+            await run.ForEachAsync(affected, erasure => CountAsync(run, erasure, matches));
             await run.ForEachAsync(matches, match => EraseAsync(run, match));
             erasures.RemoveAll(erasure => erasure.Stage == ErasureStage.Complete);
             erasures.ForEach(erasure => erasure.Position = next);
@@ -109,19 +110,27 @@ internal sealed class SearchStage(
 
     private static bool IsUpload(ObjectKey key) => key.ToString().StartsWith(JobKeys.Uploads, StringComparison.Ordinal);
 
+    private async Task CountAsync(ErasureRun run, ErasureState erasure, List<Match> matches)
+    {
+        if (await run.SkipIfCompleteAsync(erasure)) return;
+        var items = matches.Where(match => match.Erasures.Contains(erasure)).Select(match => ToItem(match.Key));
+        await counter.AddAsync(erasure, libraries.All[0], [.. items], run.Canceled);
+    }
+
+    private static ErasedItem ToItem(ObjectKey key) => JobObject.Parse(key) is { } job
+        ? new(ErasedKind.Job, job.Id.ToString())
+        : new(IsUpload(key) ? ErasedKind.Upload : ErasedKind.Event, key.ToString());
+
     private async Task EraseAsync(ErasureRun run, Match match)
     {
-        var erasures = match.Erasures.FindAll(erasure => erasure.Stage != ErasureStage.Complete);
-        var job = JobObject.Parse(match.Key)?.Id;
-        var isRunning = false;
-        if (erasures.Exists(erasure => !erasure.IsDryRun))
-        {
-            if (IsUpload(match.Key)) await store.DeleteAsync(match.Key, run.Canceled);
-            else if (job is null) await events.EraseAsync(run.Tenant, match.Key, run.Canceled);
-            else isRunning = !await jobs.TryEraseAsync(run.Tenant, job.Value, run.Canceled);
-        }
-        if (IsUpload(match.Key)) erasures.ForEach(erasure => erasure.CountUploads(1));
-        else erasures.ForEach(erasure => erasure.Count(job, isRunning && !erasure.IsDryRun));
+        var erasures = match.Erasures.FindAll(erasure => erasure is { IsDryRun: false, Stage: ErasureStage.Search });
+        if (erasures.Count == 0) return;
+        if (IsUpload(match.Key))
+            await store.DeleteAsync(match.Key, run.Canceled);
+        else if (JobObject.Parse(match.Key) is not { } job)
+            await events.EraseAsync(run.Tenant, match.Key, run.Canceled);
+        else if (!await jobs.TryEraseAsync(run.Tenant, job.Id, run.Canceled))
+            erasures.ForEach(erasure => erasure.AwaitJob(job.Id));
     }
 
     /// <summary>An event, a job or a temporary upload, and the erasures that it belongs to.</summary>
