@@ -125,7 +125,10 @@ internal sealed class TusEndpoint(
 
         // A client that uploads the file again after its deletion would otherwise report success at once.
         var current = await libraries.Open(call.Caller).ResolveAsync(grant.Path, call.RequestAborted);
-        return current?.Stored.Sha256 == hash ? new(id, new(id.Length, 0), "", IsComplete: true) : null;
+
+        // The receipts that release 0.7 has stored are empty.
+        var isStored = hash == "" ? current?.Stored.Bytes == id.Length : current?.Stored.Sha256 == hash;
+        return isStored ? new(id, new(id.Length, 0), "", IsComplete: true) : null;
     }
 
     private UnfinishedUploads GetUploads(ApiRequest call) => libraries.Select(call.Caller).Unfinished;
