@@ -104,7 +104,8 @@ public sealed class EraseTests(ConsoleFixture console)
         await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("the search for jobs");
         await Expect(page.Button("Erase")).ToBeDisabledAsync();
         await edge.RespondAsync("count", 200, new { originals = 3000, complete = true });
-        await page.AnswerAsync("Erase");
+        var recount = edge.RespondAsync(null, 200, new { originals = 3000, complete = true });
+        await Task.WhenAll(page.AnswerAsync("Erase"), recount);
         await Expect(erasure).ToBeInViewportAsync();
         await Expect(erasure).Not.ToContainTextAsync(CanLeave);
 

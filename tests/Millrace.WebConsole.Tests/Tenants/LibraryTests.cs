@@ -95,7 +95,8 @@ public sealed class LibraryTests(ConsoleFixture console)
 
         await Expect(page.Locator(".toast-error")).ToContainTextAsync("a/1.jpg");
         Assert.Equal(names.Append("a/1.jpg"), await shop.ListAsync());
-        await Expect(page.GetByTitle("a/1.jpg")).ToBeFocusedAsync();
+        await Expect(page.GetByTestId("undo")).ToContainTextAsync("8 originals");
+        await Expect(page.Button("Undo")).ToBeFocusedAsync();
     }
 
     [Fact]

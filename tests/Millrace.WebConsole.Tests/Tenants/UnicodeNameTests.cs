@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using Millrace.Testing;
 using static Microsoft.Playwright.Assertions;
 
@@ -20,7 +21,7 @@ public sealed class UnicodeNameTests(ConsoleFixture console)
         await page.ChooseFileAsync($"{Composed}.jpg", photo);
         await page.Button("Replace").ClickAsync();
         await Expect(uploads).ToContainTextAsync("1 of 1");
-        await page.Button("Dismiss").ClickAsync();
+        await uploads.GetByRole(AriaRole.Button, new() { Name = "Dismiss" }).ClickAsync();
         await Expect(uploads).ToHaveCountAsync(0);
         await page.ChooseFileAsync($"new {Decomposed}.jpg", photo);
         await Expect(uploads).ToContainTextAsync("1 of 1");
