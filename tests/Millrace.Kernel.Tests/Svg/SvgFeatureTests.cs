@@ -44,6 +44,9 @@ public sealed class SvgFeatureTests(Kernels kernels)
         ["computed use"] = "<defs><circle id='c' r='20'/></defs><use href='#c' x='calc(50% + 9px)' y='calc(2*20px)'/>",
         ["no scale in a rule"] = $"<style>.a{{scale:0}}</style>{Rect}",
         ["emoji between right-to-left words"] = $"{Text}>אב 🔴 גד</text>",
+        ["emoji after both directions"] = $"{Text}>a אב 🔴!</text>",
+        ["emoji between both directions"] = $"{Text}>🟢 אב 🔴 a</text>",
+        ["emoji in a right-to-left line"] = "<text x='150' y='50' direction='rtl'>אב 🟢 a 🔴</text>",
         ["variation selector alone"] = $"{Text}>1 \uFE0F9</text>",
         ["percentages in a symbol"] = "<symbol id='s'><circle cx='50%' cy='50%' r='20'/></symbol>"
             + "<use href='#s' x='20' width='50' height='50' transform='translate(9 9)'/>",
@@ -195,6 +198,10 @@ public sealed class SvgFeatureTests(Kernels kernels)
     [InlineData("label", "shortened")]
     [InlineData("<style>:is(.a){display:none}</style>" + Rect, "selector")]
     [InlineData(Text + ">a אב <tspan fill='blue'>גד</tspan></text>", "right-to-left")]
+    [InlineData(Text + ">a אב 🔴 גד</text>", "emoji")]
+    [InlineData(Text + ">a אב 🔴 12</text>", "emoji")]
+    [InlineData("<text x='50' y='9' writing-mode='tb'>a🔴</text>", "emoji")]
+    [InlineData("<defs><text id='t' y='40'>🎉</text></defs><use href='#t'/><use href='#t' fill='none'/>", "emoji")]
     public async Task Drawings_ThatWouldMislead_AreRejectedUnlessTheyStaySvg(string content, string feature)
     {
         var svg = Draw(content == "label" ? Label("<ol><li>Stop</li><li>Go</li></ol>", "Stop...") : content);

@@ -4,6 +4,7 @@ using System.Text;
 using Millrace.Imaging.Conversions;
 using Millrace.Imaging.Formats;
 using Millrace.Imaging.Svg.Css;
+using Millrace.Imaging.Text;
 using static System.FormattableString;
 
 namespace Millrace.Imaging.Svg;
@@ -32,7 +33,8 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
         var runs = SvgRun.FindAll(text, styles);
         if (!CanPlace(text, content) || !styles.Spend((long)FontCost * (runs.Count + content.Length / 4)))
         {
-            document.Warnings |= ImageWarnings.SvgFont;
+            if (HasNoPaint(text)) document.Warnings |= ImageWarnings.SvgFont;
+            else document.AddWrong(text, SvgGap.Emoji, ImageWarnings.SvgFont);
             return spans;
         }
         foreach (var run in runs.Where(run => Split(run.Text).Any(each => FindPicture(each) is not null)))
@@ -71,9 +73,37 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
         rune.Value is 0xFE0F or 0x20E3 or (>= 0x2300 and <= 0x2BFF) or (>= 0x1F000 and <= 0x1FAFF);
 
     private bool CanPlace(SvgElement text, string content) => text.Parent?.Name != "clipPath"
-        && !SvgTextDirection.IsMixed(content)
+        && !(SvgTextDirection.IsMixed(content) && InterruptsOppositePhrase(text, content))
         && styles.Inherit(text, "writing-mode") is null or ['h' or 'l' or 'r', ..]
         && (_hasKnownPaints ??= HasKnownPaints());
+
+    // A clipping path has no colors to lose, and neither has a definition that is used only without a paint.
+    private bool HasNoPaint(SvgElement text) => text.Parent?.Name == "clipPath"
+        || (text is { Parent.Name: "defs", Children: [string] }
+            && (styles.Find(text, "fill") ?? styles.Find(text, "stroke")) is null
+            && FindUsers(text).All(use => GetAlpha(use) == 0));
+
+    private IEnumerable<SvgElement> FindUsers(SvgElement text)
+    {
+        _users ??= document.Root.Flatten().Where(each => each.Name == "use").ToLookup(each => each.Reference);
+        return _users["#" + text.Get("id")];
+    }
+
+    // A span for the emoji would change the order of the words, numbers and brackets around it.
+    private bool InterruptsOppositePhrase(SvgElement text, string content)
+    {
+        var isRightToLeft = styles.Inherit(text, "direction") == "rtl";
+        var (isOpposite, isInterrupted) = (false, false);
+        foreach (var character in Split(content))
+        {
+            var first = Rune.GetRuneAt(character, 0);
+            if (FindPicture(character) is not null) isInterrupted = isOpposite;
+            else if (Rune.IsLetter(first)) isOpposite = Scripts.IsRightToLeft(first) != isRightToLeft;
+            isInterrupted &= isOpposite;
+            if (isInterrupted && (Rune.IsLetterOrDigit(first) || character is ")" or "]" or "}")) return true;
+        }
+        return false;
+    }
 
     // Only librsvg knows the paint that a text gets from a use element or through an unsupported selector.
     private bool HasKnownPaints()
@@ -93,11 +123,14 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
     // An emoji keeps its colors, but is only as opaque as the paint of its text.
     private float GetOpacity(SvgElement span)
     {
-        var opacity = Math.Max(GetAlpha(span, "fill", "black"), GetAlpha(span, "stroke", "none"));
+        var opacity = GetAlpha(span);
         for (var element = span; element.Name != "text"; element = element.Parent!)
             opacity *= CssColors.ParseOpacity(styles.Find(element, "opacity"));
         return opacity;
     }
+
+    private float GetAlpha(SvgElement element) =>
+        Math.Max(GetAlpha(element, "fill", "black"), GetAlpha(element, "stroke", "none"));
 
     private float GetAlpha(SvgElement element, string paint, string initial)
     {
@@ -203,8 +236,7 @@ internal sealed class SvgEmojis(SvgDocument document, SvgStyles styles, ISvgFont
         }
         styles.Spend(parent.Children.Count);
         var index = parent.Children.IndexOf(text);
-        _users ??= document.Root.Flatten().Where(each => each.Name == "use").ToLookup(each => each.Reference);
-        var users = _users["#" + text.Get("id")].ToList();
+        var users = FindUsers(text).ToList();
         if (parent.Name != "switch" && users.Count == 0)
         {
             parent.Children.Insert(index + 1, layer);

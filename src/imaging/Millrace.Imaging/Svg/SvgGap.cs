@@ -60,6 +60,10 @@ public sealed record SvgGap(SvgElement Element, string Reason, bool IsDrawn = fa
         "The SVG has spans of right-to-left and left-to-right words, whose order would change. Set the attribute "
         + "direction, or convert the text to outlines.";
 
+    public const string Emoji =
+        "The SVG has emoji that would lose their colors, as in vertical text or inside a phrase of the opposite "
+        + "direction. Embed them as images.";
+
     public const string Color =
         "The SVG has a color function without a fallback, such as oklch() or color-mix(). Use rgb() or a hex color.";
 
