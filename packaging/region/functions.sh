@@ -22,6 +22,10 @@ start_roles() (
   [ -s secrets/owner.token ] || { echo "start_roles: run 'millrace move --final' first" >&2; exit 1; }
   [ -e .move/marker ] || { echo "start_roles: the server has been used since the final copy; repeat 'millrace move --final'" >&2; exit 1; }
   millrace init region --out . >/dev/null && . ./region.env || exit
+  for machine in $millrace; do
+    ssh -n root@"$machine" 'command -v millrace' >/dev/null ||
+      { echo "start_roles: $machine is unreachable or has no millrace; run 'sh steps.sh prepare' first" >&2; exit 1; }
+  done
   # start ROLE HOSTS
   start() {
     for machine in $2; do

@@ -39,4 +39,23 @@ public sealed class MoveStepsTests
             ["manage on m", "worker on w", "edge on e1", "edge on e2", "webhooks on m", "bill on m"],
             output.Trim().Replace(" has started", "", StringComparison.Ordinal).Split('\n'));
     }
+
+    [Fact]
+    public async Task StartRoles_WithAHostThatIsNotPrepared_NamesItAndStartsNoRole()
+    {
+        using var admin = new AdminMachine();
+
+        var (exitCode, errors) = await admin.RunAsync("""
+            sed -i '2i case "$*" in *"root@w command -v millrace"*) exit 1 ;; esac' bin/ssh
+            millrace init region --hosts 'edge=e worker=w queue=q manage=m database=d store=https://store/millrace'
+            cd region && . ./region.env
+            echo token >secrets/owner.token
+            mkdir .move && touch .move/marker
+            start_roles >../started
+            """);
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("w is unreachable or has no millrace; run 'sh steps.sh prepare'", errors);
+        Assert.Empty(admin.Read("started"));
+    }
 }

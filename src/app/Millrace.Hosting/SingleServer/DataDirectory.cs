@@ -119,6 +119,7 @@ internal sealed class DataDirectory : IDisposable
     /// <exception cref="IOException">No server with API keys enabled is running with this directory.</exception>
     public static (Uri Address, string TokenPath) GetManagementEndpoint(DirectoryInfo folder)
     {
+        MovedServer.RejectCommand(folder.FullName);
         var address = Path.Combine(folder.FullName, ManagementName);
         return IsCurrent(address)
             ? (new Uri(File.ReadAllText(address).Trim()), Path.Combine(folder.FullName, SecretName))
@@ -173,11 +174,15 @@ internal sealed class DataDirectory : IDisposable
         File.Delete(Path.Combine(_path, PublicName));
     }
 
-    private static string ReadUrl(DirectoryInfo folder, string name) =>
-        Path.Combine(folder.FullName, name) is var path && IsCurrent(path)
+    private static string ReadUrl(DirectoryInfo folder, string name)
+    {
+        MovedServer.RejectCommand(folder.FullName);
+        var path = Path.Combine(folder.FullName, name);
+        return IsCurrent(path)
             ? File.ReadAllText(path).Trim()
             : throw new IOException(
                 $"--data: No server is running in '{folder.FullName}'. Start one with 'millrace serve --data'.");
+    }
 
     // A server that is killed leaves its URL files, but releases its lock. Another program may now have its ports.
     private static bool IsCurrent(string urlPath)

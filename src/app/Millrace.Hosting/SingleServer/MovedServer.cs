@@ -11,6 +11,16 @@ internal static class MovedServer
         AtomicFile.Write(Path.Combine(data, MarkerName), region, AtomicFile.Readable);
 
     /// <exception cref="IOException">The server has been moved.</exception>
+    public static void RejectCommand(string data)
+    {
+        if (!File.Exists(Path.Combine(data, MarkerName))) return;
+        throw new IOException(
+            $"--data: The server in '{data}' has been moved to a region. Omit --data, and name the region with "
+            + "--management, --server, --edge or --settings, as the command's --help describes. The owner's token is "
+            + "secrets/owner.token in the region's directory.");
+    }
+
+    /// <exception cref="IOException">The server has been moved.</exception>
     public static void Reject(string data)
     {
         var marker = Path.Combine(data, MarkerName);

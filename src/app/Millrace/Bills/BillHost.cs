@@ -65,10 +65,11 @@ internal static class BillHost
 
     /// <summary>Adds the settings that point to the stores in a server's data directory.</summary>
     /// <exception cref="UsageException">The directory does not exist.</exception>
-    /// <exception cref="IOException">The directory lacks its object store.</exception>
+    /// <exception cref="IOException">The directory lacks its object store, or has been moved.</exception>
     public static void AddDataDirectory(ConfigurationManager settings, DirectoryInfo data)
     {
         if (!data.Exists) throw new UsageException($"--data: The directory '{data.FullName}' does not exist.");
+        MovedServer.RejectCommand(data.FullName);
         Settings.AddFile(settings, DataDirectory.GetSettingsPath(data.FullName), isOptional: true);
         settings.AddInMemoryCollection(
         [
