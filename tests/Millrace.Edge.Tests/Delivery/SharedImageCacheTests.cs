@@ -166,6 +166,28 @@ public sealed class SharedImageCacheTests : IDisposable
         Assert.Single(_store.Keys);
     }
 
+    [Fact]
+    public async Task Export_OfADiskCache_HasTheObjectsThatAnEdgeShares()
+    {
+        await using var one = await EdgeAsync("one");
+        one.Pictures.Offer(1, null, "low", "high");
+        one.Pictures.Offer(2);
+        await Wait.UntilAsync(() => _store.Keys.Count == 4);
+        await one.Pictures.Cache.FlushAsync();
+
+        var images = ExportedImage.List(NumberedImageCache.CreateOptions(Path.Combine(_folder, "one"))).ToList();
+
+        var keys = images.SelectMany(image => image.Markers.Append(image.Key)).Select(key => $"{key}");
+        Assert.Equal(_store.Keys.Order(), keys.Order());
+        foreach (var image in images)
+        {
+            await using var shared = await _store.GetAsync(image.Key, null, Cancel);
+            using var content = new MemoryStream();
+            await shared!.Content.CopyToAsync(content, Cancel);
+            Assert.Equal(content.ToArray(), File.ReadAllBytes(image.File.FullName));
+        }
+    }
+
     private async Task<Edge> EdgeAsync(string name)
     {
         var options = NumberedImageCache.CreateOptions(

@@ -45,6 +45,15 @@ internal sealed class CacheDirectory
     /// <summary>Whether other data has left less than <see cref="ImageCacheOptions.FreeBytesMin"/> free.</summary>
     public bool IsOutOfSpace { get; private set; }
 
+    /// <summary>Lists the files that can be entries or temporary files.</summary>
+    public static IEnumerable<FileInfo> ListFiles(string path)
+    {
+        var root = new DirectoryInfo(path);
+        // Other directories, such as lost+found, belong to someone else and may be unreadable.
+        var own = root.EnumerateDirectories().Where(each => each.Name.Length == 2 && each.Name.All(Uri.IsHexDigit));
+        return own.Append(root).SelectMany(directory => directory.EnumerateFiles()).Where(file => file.Exists);
+    }
+
     /// <inheritdoc cref="CacheFile.Read(string, CacheFileInfo, Action, Action)"/>
     public CacheEntry Read(CacheFileInfo file, Action loaded, Action release) =>
         CacheFile.Read(GetPath(file), file, loaded, release);
@@ -104,12 +113,8 @@ internal sealed class CacheDirectory
     private void Load()
     {
         PrivateDirectory.Create(_path);
-        var root = new DirectoryInfo(_path);
-        // Other directories, such as lost+found, belong to someone else and may be unreadable.
-        var own = root.EnumerateDirectories().Where(each => each.Name.Length == 2 && each.Name.All(Uri.IsHexDigit));
-        foreach (var file in own.Append(root).SelectMany(directory => directory.EnumerateFiles()))
+        foreach (var file in ListFiles(_path))
         {
-            if (!file.Exists) continue;
             if (CacheFileInfo.Parse(file.Name, file.Length) is { } stored) Load(stored);
             else if (IsTemporary(file.Name)) file.Delete();
         }

@@ -16,12 +16,12 @@ namespace Millrace.Edge.Delivery.Cache;
 /// </summary>
 internal sealed partial class SharedImageCache : BackgroundService
 {
+    /// <summary>Entries are buffered in memory while they are transferred, so larger results are not shared.</summary>
+    public const int BytesMax = 8 << 20;
+
     private const int QueuedWritesMax = 64;
     private const int CallsMax = 4;
     private const int UndeletedSourcesMax = 10_000;
-
-    // Entries are buffered in memory while they are transferred, so larger results are not shared.
-    private const int BytesMax = 8 << 20;
     private const long HeldBytesMax = 128L << 20;
 
     // Converting the image again takes about this long.
