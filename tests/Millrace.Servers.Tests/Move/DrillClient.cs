@@ -37,10 +37,10 @@ internal sealed class DrillClient(string management, params string[] edges) : ID
 
     public void Dispose() => _client.Dispose();
 
-    // These fields describe the installation or the time of the request. The guide names the first two as changes.
+    // These fields describe the installation or the time of the request. The guide names the first as a change.
     private static string Normalize(JsonNode json)
     {
-        foreach (var name in (string[])["historyId", "publicUrl", "freshness", "regions"])
+        foreach (var name in (string[])["historyId", "freshness", "regions"])
             (json as JsonObject)?.Remove(name);
         return json.ToJsonString();
     }

@@ -91,6 +91,9 @@ internal sealed class DrillTenant(MoveSite site)
         var url = await site.RunAsync(
             0, "url", "sign", "/pr:thumb/plain/original:///a", "--tenant", Id, "--data", site["data"]);
         _imageUrls.AddRange(url.Trim(), "/public/unsafe/w:5/plain/b");
+
+        // The region must not bill these images again.
+        foreach (var cached in _imageUrls) await api.CallAsync("", "GET", cached);
         _reads.AddRange(
             "/v1/originals?limit=1000", "/v1/originals:trash?limit=1000", "/v1/originals/a", $"/v1/jobs/{job}/status",
             $"/v1/jobs/{job}/result", $"/v1/webhooks/deliveries/{job}", "/v1/account/whoami", "/v1/account/invoices",

@@ -45,7 +45,8 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
 
         await _site.CopyAsync(_site["data"], "stayed");
         File.Delete(_site["stayed/moved-to-region"]);
-        var stayed = await _site.ServeAsync("stayed");
+        var stayed = _site.Start(["serve", "--urls", _site.PublicUrl, "--data", _site["stayed"], "--kernels", "1"]);
+        await stayed.WaitUntilReadyAsync();
         using var serverApi = Connect(stayed, "stayed");
         var expected = await tenant.ObserveAsync(serverApi);
         await MoveSite.StopAsync(stayed);

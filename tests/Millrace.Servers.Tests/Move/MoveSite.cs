@@ -35,6 +35,8 @@ internal sealed class MoveSite(MoveEngines engines) : IAsyncDisposable
 
     public string this[string name] => _folder[name];
 
+    public string PublicUrl => GetUrl("edge@e1");
+
     public string[] MoveArguments => ["move", this["region"], "--data", this["data"]];
 
     /// <summary>Returns the URL on which a role listens.</summary>
@@ -48,7 +50,7 @@ internal sealed class MoveSite(MoveEngines engines) : IAsyncDisposable
     {
         await using (var connection = await engines.OpenAsync("postgres"))
             await MoveEngines.QueryAsync(connection, $"CREATE DATABASE {Name}");
-        hosts ??= $"webhooks=m ledger={engines.Ledger.Endpoint}{Name}";
+        hosts ??= $"webhooks=m ledger={engines.Ledger.Endpoint}{Name} url={PublicUrl}";
         await RunAsync(
             0, "init", "region", "--plain", "--out", this["region"], "--hosts",
             $"edge=e1,e2 worker=w queue=q manage=m bill=m database=d store={engines.Minio.Endpoint}photos {hosts}");
@@ -58,7 +60,9 @@ internal sealed class MoveSite(MoveEngines engines) : IAsyncDisposable
         var feed = $"{brokers} --management {GetUrl("manage")}";
         Write("region/secrets/postgres.password", parts[true].Single().Split('=')[1]);
         if (broker is not null) Write("region/secrets/rabbit.password", broker.UserInfo.Split(':')[1]);
-        Write("region/settings/all.json", $$"""{ "Storage": { "S3": { "Prefix": "{{Name}}/" } } }""");
+        Write("region/settings/all.json", $$"""
+            { "Storage": { "S3": { "Prefix": "{{Name}}/" } }, "Ledger": { "Dynamo": { "ProbeInterval": "50ms" } } }
+            """);
         Write("region/settings/bill.json", $$"""{ "Management": { "Store": { "Postgres": "{{database}}" } } }""");
         WriteOptions("manage", $"--database {database}");
         WriteOptions("worker", $"{brokers} --kernels 1");

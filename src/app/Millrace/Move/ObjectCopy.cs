@@ -8,11 +8,11 @@ using Millrace.Originals;
 namespace Millrace.Move;
 
 /// <summary>
-/// Makes a bucket equal to a server's object store, whatever its keys are. Each copy is read back once. Later runs
+/// Makes a bucket equal to a server's objects, whatever their keys are. Each copy is read back once. Later runs
 /// trust it while the lengths and times of both objects stay the same.
 /// </summary>
 internal sealed class ObjectCopy(
-    IObjectStore source, IObjectStore target, MoveJournal journal, CancellationToken cancel)
+    SourceObjects source, IObjectStore target, MoveJournal journal, CancellationToken cancel)
 {
     private const int AttemptsMax = 4;
 
@@ -27,10 +27,13 @@ internal sealed class ObjectCopy(
     /// <exception cref="UsageException">The bucket has an object that no move has written.</exception>
     public async Task<List<string>> RunAsync(bool isStopped)
     {
-        var known = journal.ReadObjects();
-        var present = await ListAsync(target);
-        _listed = await ListAsync(source);
-        if (present.Keys.Except(_listed.Keys).Except(known.Keys).Select(key => $"{key}").ToList() is [_, ..] foreign)
+        var known = ReadJournal();
+        var present = await ListTargetAsync();
+        _listed = await ListSourceAsync();
+        var foreign = present.Keys.Except(_listed.Keys).Except(known.Keys).Select(key => $"{key}").ToList();
+
+        // A server without a local store writes to the bucket itself.
+        if (source.Store is not null && foreign.Count > 0)
         {
             throw new UsageException(
                 $"The region's bucket has objects that are not from the server: {Report.ListNames(foreign)}. Stop what "
@@ -44,8 +47,8 @@ internal sealed class ObjectCopy(
         if (!isStopped) await Task.Delay(TimeResolution, TimeProvider.System, cancel);
         await Progress.ForEachAsync(obsolete, "objects deleted", DeleteAsync, cancel);
         await Progress.ForEachAsync(changed, "objects copied", head => CopyAsync(head, isStopped), cancel);
-        var copies = journal.ReadObjects();
-        var originals = await VerifyOriginalsAsync(copies, isStopped);
+        var copies = ReadJournal();
+        var originals = source.Store is { } store ? await VerifyOriginalsAsync(store, copies, isStopped) : 0;
         Console.Out.WriteLine(
             $"objects: {copies.Values.Count(copy => copy is not null)} verified, including {originals} originals; "
             + $"{changed.Count} new or changed, {obsolete.Count} deleted");
@@ -54,13 +57,13 @@ internal sealed class ObjectCopy(
         bool IsCurrent(ObjectHead head) =>
             known.GetValueOrDefault(head.Key) is { } copy && copy.Version == GetVersion(head)
             && present.TryGetValue(head.Key, out var stored) && stored.Length == head.Length
-            && (stored.ModifiedAt - copy.StoredAt).Duration() <= TimeResolution;
+            && (stored.ModifiedAt - copy.StoredAt).Duration() <= TimeResolution && !source.IsAging(stored);
     }
 
     /// <summary>Checks that no command, such as <c>millrace bill</c>, has written to the source meanwhile.</summary>
     public async Task RequireUnchangedAsync()
     {
-        if (!_listed.Values.ToHashSet().SetEquals((await ListAsync(source)).Values)) throw CreateChangedException();
+        if (!_listed.Values.ToHashSet().SetEquals((await ListSourceAsync()).Values)) throw CreateChangedException();
     }
 
     private static IOException CreateChangedException() =>
@@ -69,9 +72,19 @@ internal sealed class ObjectCopy(
     private static string GetVersion(ObjectHead head) => $"{head.Length} {head.ModifiedAt.ToUnixTimeMilliseconds()}";
 
     // The bucket gets its ID last.
-    private ValueTask<Dictionary<ObjectKey, ObjectHead>> ListAsync(IObjectStore store) =>
-        store.ListAsync("", null, cancel).Where(head => head.Key != StoreIdentity.Key && head.Key != MoveMark.Key)
-            .ToDictionaryAsync(head => head.Key, cancellationToken: cancel);
+    private static bool IsData(ObjectKey key) => key != StoreIdentity.Key && key != MoveMark.Key;
+
+    private async Task<Dictionary<ObjectKey, ObjectHead>> ListSourceAsync() =>
+        (await source.ListAsync()).Where(each => IsData(each.Key)).ToDictionary();
+
+    private ValueTask<Dictionary<ObjectKey, ObjectHead>> ListTargetAsync() =>
+        source.Prefixes.ToAsyncEnumerable().SelectMany(prefix => target.ListAsync(prefix, null, cancel))
+            .Where(head => IsData(head.Key)).ToDictionaryAsync(head => head.Key, cancellationToken: cancel);
+
+    // The journal also lists the objects of waiting jobs, which are the server's own if it uses the bucket.
+    private Dictionary<ObjectKey, VerifiedCopy?> ReadJournal() => journal.ReadObjects()
+        .Where(each => source.Prefixes.Any(prefix => $"{each.Key}".StartsWith(prefix, StringComparison.Ordinal)))
+        .ToDictionary();
 
     private async Task DeleteAsync(ObjectKey key)
     {
@@ -106,27 +119,29 @@ internal sealed class ObjectCopy(
     // Returns false if the copy differs, as it does if the server has just replaced the object.
     private async Task<bool> TryCopyAsync(ObjectHead head, bool isStopped)
     {
-        var expected = await HashAsync(source, head.Key);
-        await using var original = await source.GetAsync(head.Key, null, cancel);
+        var expected = await HashAsync(await source.GetAsync(head.Key));
+        await using var original = await source.GetAsync(head.Key);
         if (original is null) return isStopped ? throw CreateChangedException() : true;
         await target.PutAsync(head.Key, original.Content, original.Head.Length, PutMode.Replace, cancel);
-        if (await HashAsync(target, head.Key) is not var (hash, storedAt) || hash != expected?.Hash) return false;
+        var copy = await HashAsync(await target.GetAsync(head.Key, null, cancel));
+        if (copy is not var (hash, storedAt) || hash != expected?.Hash) return false;
         journal.Record(head.Key, new(GetVersion(head), hash, storedAt));
         return true;
     }
 
-    private async Task<(string Hash, DateTimeOffset At)?> HashAsync(IObjectStore store, ObjectKey key)
+    private async Task<(string Hash, DateTimeOffset At)?> HashAsync(StoredObject? opened)
     {
-        await using var found = await store.GetAsync(key, null, cancel);
+        await using var found = opened;
         if (found is null) return null;
         var hash = await SHA256.HashDataAsync(found.Content, cancel);
         return (System.Convert.ToHexStringLower(hash), found.Head.ModifiedAt);
     }
 
     // Compares the copies with the hashes from their uploads. A running server can have newer originals.
-    private async Task<int> VerifyOriginalsAsync(Dictionary<ObjectKey, VerifiedCopy?> copies, bool isStopped)
+    private async Task<int> VerifyOriginalsAsync(
+        IObjectStore store, Dictionary<ObjectKey, VerifiedCopy?> copies, bool isStopped)
     {
-        var (library, verified) = (new OriginalLibrary(source, TimeProvider.System), 0);
+        var (library, verified) = (new OriginalLibrary(store, TimeProvider.System), 0);
         await foreach (var tenant in library.Sweep.ListTenantsAsync(cancel))
         {
             var live = library.ListAllAsync(tenant, cancel).Select(original => (original, "original"));

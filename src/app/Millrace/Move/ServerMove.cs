@@ -3,6 +3,7 @@ using Millrace.Hosting;
 using Millrace.Hosting.Roles;
 using Millrace.Hosting.SingleServer;
 using Millrace.Management.Import;
+using Millrace.Management.Store;
 
 namespace Millrace.Move;
 
@@ -22,21 +23,22 @@ internal sealed class ServerMove(SourceServer server, TargetRegion region, bool 
 
         // The database comes first, because the directory of a running region must not change.
         using var database = new DatabaseImport(region.ReadDatabase(), id, TimeProvider.System);
-        await database.CheckAsync(cancel);
+        await CheckAsync(database);
         region.AdoptSettings(settings.Moved);
         using var stores = region.OpenStores();
         var bucket = new TargetBucket(server, stores, id, cancel);
         var ledger = new LedgerCopy(server, stores, journal, cancel);
         var ids = await bucket.CheckAsync();
         await ledger.CheckAsync(mayOmitLedger);
-        foreach (var note in settings.GetNotes().Concat(server.GetNotes())) Console.Out.WriteLine("note: " + note);
+        var source = new SourceObjects(server, stores.Cache.SharedKeep, cancel);
+        foreach (var note in settings.GetNotes().Concat(server.GetNotes()).Concat(source.GetNotes()))
+            Console.Out.WriteLine("note: " + note);
 
         await database.BeginAsync(cancel);
         await bucket.BeginAsync();
         region.AdoptSeal(server.ReadSeal());
-        var objects = server.Store is { } source ? new ObjectCopy(source, bucket.Store, journal, cancel) : null;
-        if (objects is null) Console.Out.WriteLine("objects: already in the region's bucket");
-        else if (await objects.RunAsync(server.IsStopped) is { Count: > 0 } damage) return ReportDamage(damage);
+        var objects = new ObjectCopy(source, bucket.Store, journal, cancel);
+        if (await objects.RunAsync(server.IsStopped) is { Count: > 0 } damage) return ReportDamage(damage);
         await ledger.RunAsync();
         if (!server.IsStopped)
         {
@@ -45,7 +47,7 @@ internal sealed class ServerMove(SourceServer server, TargetRegion region, bool 
         }
 
         await CopyRestAsync(database, bucket, journal, ids);
-        if (objects is not null) await objects.RequireUnchangedAsync();
+        await objects.RequireUnchangedAsync();
         MovedServer.Mark(server.Data, region.Name);
         region.LinkMarker(Path.Combine(server.Data, MovedServer.MarkerName));
         await database.FinishAsync(cancel);
@@ -60,6 +62,22 @@ internal sealed class ServerMove(SourceServer server, TargetRegion region, bool 
         return ExitCode.Failed;
     }
 
+    private async Task CheckAsync(DatabaseImport database)
+    {
+        try
+        {
+            await database.CheckAsync(cancel);
+        }
+        catch (ManagementStoreException exception) when (exception.InnerException is { } cause)
+        {
+            throw new UsageException(
+                $"The region's database cannot be used ({cause.GetBaseException().Message.TrimEnd('.')}). If its hosts "
+                + $"are not installed yet, run 'sh {region.GetPath("steps.sh")} prepare'. Otherwise, check that this "
+                + "machine can reach PostgreSQL.",
+                exception);
+        }
+    }
+
     private async Task CopyRestAsync(
         DatabaseImport database, TargetBucket bucket, MoveJournal journal, Dictionary<string, string> ids)
     {
@@ -67,6 +85,6 @@ internal sealed class ServerMove(SourceServer server, TargetRegion region, bool 
         Console.Out.WriteLine($"queue: {Report.Count(tickets, "waiting message")} verified");
         var rows = await database.CopyAsync(server.ManagementPath, cancel);
         Console.Out.WriteLine($"management: {Report.Count(rows, "row")} verified");
-        region.SaveOwnerToken(await database.AdoptAsync(region.Name, ids, cancel));
+        region.SaveOwnerToken(await database.AdoptAsync(region.Name, region.Url!, ids, cancel));
     }
 }

@@ -13,6 +13,8 @@ namespace Millrace.Move;
 /// <summary>The data directory and the settings of the server that is moved.</summary>
 internal sealed class SourceServer : IDisposable
 {
+    private const string CacheSetting = "Pictures:Cache:Folder";
+
     // Each of these entries is copied, or has no use in a region. Any other is reported.
     private static readonly string[] KnownEntries =
     [
@@ -32,6 +34,7 @@ internal sealed class SourceServer : IDisposable
         [
             new("Storage:Files:Folder", Path.Combine(data, "objects")),
             new("Ledger:Sqlite:Folder", DataDirectory.GetLedgerPath(data)),
+            new(CacheSetting, FindCache(data, settings)),
         ]);
         DataStoreCheck.Verify(data, configuration);
         Buckets = DataBuckets.ListByKind(configuration).ToDictionary();
@@ -99,7 +102,8 @@ internal sealed class SourceServer : IDisposable
     /// <summary>Describes what stays on the server.</summary>
     public IEnumerable<string> GetNotes()
     {
-        yield return "the image cache, the quarantine and the availability figures start empty in the region";
+        yield return "the quarantine and the availability figures start empty in the region";
+        if (Store is null) yield return "the objects are already in the region's bucket, except for the image cache";
         var names = Directory.GetFileSystemEntries(Data).Select(path => Path.GetFileName(path));
         if (names.Except(KnownEntries).Order(StringComparer.Ordinal).ToList() is { Count: > 0 } others)
             yield return $"these entries of the data directory stay on the server: {Report.ListNames(others)}";
@@ -114,6 +118,14 @@ internal sealed class SourceServer : IDisposable
 
     private static IOException CreateMissingIdException() => new(
         "--data: The server has not recorded the ID of its store or bucket. Start it, and wait until it is ready.");
+
+    private static string FindCache(string data, Dictionary<string, string?> settings)
+    {
+        var folder = settings.GetValueOrDefault(CacheSetting) ?? DataDirectory.GetImageCachePath(data);
+        if (folder.Length == 0 || Path.IsPathRooted(folder) || Directory.Exists(folder)) return folder;
+        throw new UsageException(
+            $"{CacheSetting}: '{folder}' does not exist here. Run this command in the server's working directory.");
+    }
 
     private static Dictionary<string, string?> ReadSettings(string data, StartRecord start)
     {

@@ -1,3 +1,5 @@
+using Millrace.Configuration;
+using Millrace.Edge.Delivery.Cache;
 using Millrace.Hosting;
 using Millrace.Hosting.Configuration;
 using Millrace.Hosting.Roles;
@@ -7,7 +9,7 @@ namespace Millrace.Move;
 /// <summary>The object stores and the ledger that a set of settings names. Each is opened on its first use.</summary>
 internal sealed class StoreClients : IDisposable
 {
-    private static readonly string[] Sections = ["Storage:", "Ledger:"];
+    private static readonly string[] Sections = ["Storage:", "Ledger:", ImageCacheOptions.Section + ":"];
 
     private readonly ServiceProvider _services;
 
@@ -24,7 +26,10 @@ internal sealed class StoreClients : IDisposable
         Ledgers.Add(builder);
         if (Settings.Validate(builder.Services) is { Count: > 0 } failures) throw new UsageException(failures);
         _services = builder.Services.BuildServiceProvider();
+        Cache = builder.Configuration.GetSection(ImageCacheOptions.Section).Read<ImageCacheOptions>() ?? new();
     }
+
+    public ImageCacheOptions Cache { get; }
 
     /// <summary>Returns a store or ledger, or null if the settings have none of that type.</summary>
     public T? Find<T>() => _services.GetService<T>();

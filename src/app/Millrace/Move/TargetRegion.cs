@@ -28,6 +28,8 @@ internal sealed class TargetRegion
 
     public string Name => _region.Name;
 
+    public Uri? Url => _region.Url;
+
     private RegionSecrets Secrets => _directory.GetSecrets(_region);
 
     public string GetPath(string name) => _directory.GetPath(name);
@@ -38,6 +40,7 @@ internal sealed class TargetRegion
     {
         if (_region.IsJoining) yield return "The region joins another installation. Move to a first region instead.";
         if (_region.Store is null) yield return "The region has no bucket. Set store= in its region.conf.";
+        if (Url is null) yield return "The region has no public URL. Set url= in its region.conf to the server's.";
         if (!_region.Hosts.Contains("webhooks"))
             yield return "The region would send no webhooks. Add webhooks=HOST to its region.conf.";
         if (Name == name) yield break;

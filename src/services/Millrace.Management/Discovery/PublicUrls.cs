@@ -21,7 +21,9 @@ internal sealed class PublicUrls(RegionRepository regions)
             .. all.Where(region => allowed.Count == 0 || allowed.Contains(region.Name))
                 .Select(region => new RegionUrl(region.Name, region.PublicUrl.AbsoluteUri.TrimEnd('/'))),
         ];
-        return (FindLocal(request) ?? found.FirstOrDefault()?.PublicUrl, found);
+        var url = FindLocal(request) ?? found.FirstOrDefault()?.PublicUrl
+            ?? await regions.FindDefaultUrlAsync(request.HttpContext.RequestAborted);
+        return (url?.TrimEnd('/'), found);
     }
 
     private string? FindLocal(HttpRequest request)

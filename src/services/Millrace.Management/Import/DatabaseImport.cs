@@ -62,11 +62,18 @@ public sealed class DatabaseImport(StoreOptions target, string server, TimeProvi
         return rows;
     }
 
-    /// <summary>Records the IDs of the region's buckets, and returns a new token for the first owner.</summary>
+    /// <summary>Records the region's public URL and buckets, and returns a new token for the first owner.</summary>
     /// <param name="stores">The IDs by <see cref="Core.Identity.StoreKinds"/>.</param>
     public async Task<string> AdoptAsync(
-        string region, IReadOnlyDictionary<string, string> stores, CancellationToken cancellationToken)
+        string region, Uri url, IReadOnlyDictionary<string, string> stores, CancellationToken cancellationToken)
     {
+        await RunLockedAsync(
+            db =>
+            {
+                db.DefaultUrls.Add(new() { Url = url.AbsoluteUri });
+                return db.SaveChangesAsync(cancellationToken);
+            },
+            cancellationToken);
         var changes = new ChangeLog(_database, new ChangeSignal(), time);
         var identities = new StoreIdentityRepository(changes, _database);
         foreach (var (kind, id) in stores)

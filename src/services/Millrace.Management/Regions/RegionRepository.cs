@@ -79,6 +79,10 @@ public sealed class RegionRepository
         string actor, string name, CancellationToken cancellationToken) =>
         _changes.RunAsync(actor, change => RemoveAsync(change, name), cancellationToken);
 
+    /// <summary>Returns the URL in the <see cref="DefaultUrlRow"/>, or null if none applies.</summary>
+    internal Task<string?> FindDefaultUrlAsync(CancellationToken cancellationToken) => _database.ReadAsync(db => db
+        .DefaultUrls.Where(_ => !db.Regions.Any()).Select(row => row.Url).SingleOrDefaultAsync(cancellationToken));
+
     /// <summary>Returns the name of the region for which a feed credential is valid, or null.</summary>
     internal async Task<string?> AuthenticateAsync(
         string credential, DateTimeOffset now, CancellationToken cancellationToken)

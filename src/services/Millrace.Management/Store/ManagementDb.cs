@@ -37,6 +37,8 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
 
     public DbSet<StoreIdentityRow> StoreIdentities => Set<StoreIdentityRow>();
 
+    public DbSet<DefaultUrlRow> DefaultUrls => Set<DefaultUrlRow>();
+
     public DbSet<EdgeReportRow> EdgeReports => Set<EdgeReportRow>();
 
     public DbSet<EdgeHourRow> EdgeHours => Set<EdgeHourRow>();
@@ -62,6 +64,7 @@ internal abstract class ManagementDb(DbContextOptions options) : DbContext(optio
         modelBuilder.Entity<RetiredCredentialRow>(row => row.ToTable("retired_credentials").HasKey(each => each.Hash));
         modelBuilder.Entity<StoreIdentityRow>(row =>
             row.ToTable("store_identities").HasKey(each => new { each.Region, each.Kind }));
+        modelBuilder.Entity<DefaultUrlRow>(row => row.ToTable("default_urls").HasKey(each => each.Url));
         MapTenants(modelBuilder);
         MapKeysAndPlans(modelBuilder);
         MapPurges(modelBuilder);

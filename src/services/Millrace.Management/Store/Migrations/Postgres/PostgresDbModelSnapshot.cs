@@ -15,7 +15,7 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
     // If you encounter a merge conflict in the line below, it means you need to
     // discard one of the migration branches and recreate its migrations on top of
     // the other branch. See https://aka.ms/efcore-docs-migrations-conflicts for more info.
-    public override string LastMigrationId => "20270108155244_TenantCreationKeys";
+    public override string LastMigrationId => "20270108194225_DefaultUrl";
 
     protected override void BuildModel(ModelBuilder modelBuilder)
     {
@@ -107,6 +107,16 @@ partial class PostgresDbModelSnapshot : ModelSnapshot
                         NamesOriginals = false,
                         Revision = 0L
                     });
+            });
+
+        modelBuilder.Entity("Millrace.Management.Store.DefaultUrlRow", b =>
+            {
+                b.Property<string>("Url")
+                    .HasColumnType("text");
+
+                b.HasKey("Url");
+
+                b.ToTable("default_urls");
             });
 
         modelBuilder.Entity("Millrace.Management.Store.EdgeHourRow", b =>

@@ -14,7 +14,7 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
     // If you encounter a merge conflict in the line below, it means you need to
     // discard one of the migration branches and recreate its migrations on top of
     // the other branch. See https://aka.ms/efcore-docs-migrations-conflicts for more info.
-    public override string LastMigrationId => "20270108155235_TenantCreationKeys";
+    public override string LastMigrationId => "20270108194221_DefaultUrl";
 
     protected override void BuildModel(ModelBuilder modelBuilder)
     {
@@ -102,6 +102,16 @@ partial class SqliteDbModelSnapshot : ModelSnapshot
                         NamesOriginals = false,
                         Revision = 0L
                     });
+            });
+
+        modelBuilder.Entity("Millrace.Management.Store.DefaultUrlRow", b =>
+            {
+                b.Property<string>("Url")
+                    .HasColumnType("TEXT");
+
+                b.HasKey("Url");
+
+                b.ToTable("default_urls");
             });
 
         modelBuilder.Entity("Millrace.Management.Store.EdgeHourRow", b =>
