@@ -1,6 +1,11 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using Millrace.Core.Tickets;
 using Millrace.Core.Webhooks;
+using Millrace.Engines;
+using Millrace.Harness.Running;
 using Millrace.Testing;
 using Millrace.Webhooks;
 using Npgsql;
@@ -41,10 +46,12 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
         await _site.CreateRegionAsync();
         var server = await _site.ServeAsync();
         Assert.DoesNotContain("stay on the server", await _site.MoveAsync(0));
+        Assert.Equal(2, (await _site.ListBucketAsync("pictures/")).Count);
         await AssertNoRoleStartsAsync("manage", "edge@e1", "worker", "webhooks");
         Assert.Contains("is running", await _site.MoveAsync(2, Final));
         using var client = await ConnectAsync(server);
         await PutAsync(client, "later");
+        await PurgeAsync(client, "small");
         await server.DisposeAsync();
         Assert.Contains("did not stop cleanly", await _site.MoveAsync(2, Final));
         await MoveSite.StopAsync(await _site.ServeAsync());
@@ -53,38 +60,18 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
 
         await _site.MoveAsync(0, Final);
 
-        Assert.Equal(_site.Query(Objects, "SELECT key FROM objects").Append("server-move").Order(), await ListAsync());
+        var (image, marker) = (await _site.ListBucketAsync("pictures/"), await _site.ListBucketAsync("picture-tags/"));
+        string[] added = ["server-move", Assert.Single(image), Assert.Single(marker)];
+        Assert.Equal(_site.Query(Objects, "SELECT key FROM objects").Concat(added).Order(), await ListAsync());
         using var replaced =
             await engines.S3.GetObjectAsync(Bucket, $"{_site.Name}/future/replaced", Cancel);
         Assert.Equal(2, replaced.ResponseStream.ReadByte());
         Assert.Contains("moved-to-region", await _site.RunAsync(2, [.. MillraceProcess.ServeArguments(_site["data"])]));
         Assert.Equal(_site["data/moved-to-region"], new FileInfo(_site["region/.move/marker"]).LinkTarget);
-        Assert.Contains("0 new or changed", await _site.MoveAsync(0, Final));
+        await AssertCommandsNameTheRegionAsync();
+        Assert.Contains("; 0 new or changed", await _site.MoveAsync(0, Final));
         await AssertManagementAsync();
         Assert.Contains("database has data of its own", await _site.MoveAsync(2, Final));
-    }
-
-    [Fact]
-    public async Task Move_KilledDuringTheFinalCopy_StartsNoRole_AndResumes()
-    {
-        await _site.CreateRegionAsync();
-        await _site.MoveAsync(0, Final);
-        await using (var blocker = await engines.OpenAsync(_site.Name))
-        {
-            await QueryAsync(blocker, "BEGIN; LOCK TABLE tenants IN SHARE MODE");
-            var move = _site.Start([.. _site.MoveArguments, Final]);
-            await Wait.UntilAsync(
-                async () => await QueryAsync(blocker, "SELECT count(*) FROM pg_locks WHERE NOT granted") is 1L,
-                "the copy waits for the table");
-            await move.DisposeAsync();
-        }
-
-        await AssertNoRoleStartsAsync("manage", "edge@e1");
-        await _site.MoveAsync(0, Final);
-
-        await _site.StartRole("webhooks").WaitUntilReadyAsync();
-        Assert.Contains("bucket has data of its own", await _site.MoveAsync(2, Final));
-        await AssertManagementAsync();
     }
 
     [Fact]
@@ -95,7 +82,7 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
 
         var errors = await _site.MoveAsync(2);
 
-        Assert.All(["region=local", "webhooks=", "/srv/photos"], text => Assert.Contains(text, errors));
+        Assert.All(["region=local", "webhooks=", "url=", "/srv/photos"], text => Assert.Contains(text, errors));
         Assert.Empty(await ListAsync());
         File.Delete(_site["data/start.json"]);
         Assert.Contains("start.json", await _site.MoveAsync(2));
@@ -106,18 +93,22 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
     [Fact]
     public async Task Move_GivesTheRolesTheSettingsFromAllSources_AndNeedsConsentToLoseAny()
     {
-        await _site.CreateRegionAsync(hosts: "webhooks=m");
+        await _site.CreateRegionAsync(hosts: $"webhooks=m url={_site.PublicUrl}");
         _site.Write("serve.json", """{ "Limits": { "BytesMax": 123456 } }""");
         var plain = _site.Environment;
         _site.Environment = [.. plain, ("Pictures__Ttl", "00:07:00")];
         await MoveSite.StopAsync(await _site.ServeAsync(
             "data", "--settings", _site["serve.json"], "--dialect", "imgproxy", "--images", _site["region"]));
         Assert.Contains("Pictures:Sources:Folder", await _site.MoveAsync(2));
-        _site.Write("region/settings/edge.json", """{ "Pictures": { "Sources": { "Folder": null } } }""");
+        _site.Write("region/settings/edge.json", """
+            { "Pictures": { "Sources": { "Folder": null }, "Cache": { "SharedKeep": "0s" } } }
+            """);
         Assert.Contains("--without-usage-history", await _site.MoveAsync(2));
 
-        Assert.Contains("Queue:Sqlite:RetryDelay", await _site.MoveAsync(0, "--without-usage-history"));
+        var notes = await _site.MoveAsync(0, "--without-usage-history");
 
+        Assert.All(["Queue:Sqlite:RetryDelay", "2 cached images"], text => Assert.Contains(text, notes));
+        Assert.Empty(await _site.ListBucketAsync("pictures/"));
         var (edge, worker) = (_site.ReadSettings("e2", "edge"), _site.ReadSettings("w", "worker"));
         var site = _site.Query("management/management.db", "SELECT Id FROM tenants").Single();
         string[] names = ["Site", "Dialect", "Ttl", "Sources"];
@@ -129,67 +120,28 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
         Assert.Contains("Pictures:Ttl", await _site.MoveAsync(2, "--without-usage-history"));
     }
 
+    // The cases share one region, because each copy and each role is a new process that takes seconds.
     [Fact]
-    public async Task Move_IntoStoresWithOtherData_ChangesNothingThere()
+    public async Task Move_StopsAtEachFault_AndFinishesOnceItIsRemoved()
     {
         await _site.CreateRegionAsync();
-        var seal = File.ReadAllText(_site["region/secrets/seal"]);
-        await _site.PutInBucketAsync("theirs", "text");
-        Assert.Contains("'theirs'", await _site.MoveAsync(2));
-        await _site.PutInBucketAsync("server-move", "another");
-        Assert.Contains("Another server", await _site.MoveAsync(2));
-        Assert.Equal(seal, File.ReadAllText(_site["region/secrets/seal"]));
-        await _site.DeleteFromBucketAsync("server-move");
-        await _site.DeleteFromBucketAsync("theirs");
-        await _site.MoveAsync(0);
-
-        await _site.PutInBucketAsync("theirs", "text");
-        Assert.Contains("'theirs'", await _site.MoveAsync(2, Final));
-        Assert.Contains("theirs", await ListAsync());
-        _site.Query("ledger/ledger.db", "UPDATE epochs SET recorder = 'another'");
-        Assert.Contains("ledger has usage of its own", await _site.MoveAsync(2, Final));
-    }
-
-    [Fact]
-    public async Task Move_RepairsTheBucket_ButFailsForDamageOnTheServer()
-    {
-        await _site.CreateRegionAsync();
-        var file = Directory.GetFiles(_site["data/objects/contents"], "*", SearchOption.AllDirectories)
-            .Single(path => new FileInfo(path).Length == GetImage("a").Length);
-        File.WriteAllBytes(file, GetImage("b"));
-        Assert.Contains("original 'a'", await _site.MoveAsync(1, Final));
-        await AssertNoRoleStartsAsync("manage");
-        File.WriteAllBytes(file, GetImage("a"));
-        await _site.PutInBucketAsync("future/replaced", "changed");
-        await _site.DeleteFromBucketAsync("future/deleted");
-
-        Assert.Contains("including 2 originals; 3 new or changed", await _site.MoveAsync(0, Final));
-    }
-
-    [Fact]
-    public async Task Move_KeepsAQueuedReplay_AndCountsMergedUsageOnce_ButRejectsUnknownTables()
-    {
-        await _site.CreateRegionAsync();
-        await _site.MoveAsync(0);
-        var due = new WebhookDue("t-1", Guid.CreateVersion7(DateTimeOffset.UnixEpoch), DateTimeOffset.UnixEpoch, true);
-        var ticket = Convert.ToHexString(TicketSerializer.Write(WebhookTickets.Create(due, 0, due.At)));
-        _site.Query("queue/queue.db", $"INSERT INTO tickets VALUES (1, 3, 0, 0, x'{ticket}'); CREATE TABLE more (a)");
-        _site.Query("ledger/ledger.db", """
-            INSERT INTO usage SELECT tenant, minute, 'a#0#0', lane, class, 9, 7, 0, 0, 0 FROM usage LIMIT 1;
-            DELETE FROM usage WHERE key > 'b'; CREATE TABLE more (a)
-            """);
-        _site.Query("management/management.db", "CREATE TABLE more (a)");
-        foreach (var database in (string[])["ledger/ledger.db", "queue/queue.db", "management/management.db"])
-        {
-            Assert.Contains("more", await _site.MoveAsync(2, Final));
-            _site.Query(database, "DROP TABLE more");
-        }
+        await AssertUnpreparedRegionIsNamedAsync();
+        await AssertUsedBucketIsUnchangedAsync();
+        await AssertOnlyTheBucketIsRepairedAsync();
+        await KillFinalCopyAsync();
+        await AssertNoRoleStartsAsync("manage", "edge@e1");
+        await AssertAgingImagesAreCopiedAgainAsync();
+        await AssertLaterDataIsUnchangedAsync();
+        var replay = AddReplayAndMergedUsage();
+        await AssertUnknownTablesAreRejectedAsync();
 
         await _site.MoveAsync(0, Final);
 
-        Assert.Contains(WebhookKeys.GetDueKey(due).ToString(), await ListAsync());
+        Assert.Contains(replay, await ListAsync());
+        await _site.StartRole("webhooks").WaitUntilReadyAsync();
+        Assert.Contains("bucket has data of its own", await _site.MoveAsync(2, Final));
+        using var account = await ConnectAsync(await AssertManagementAsync());
         var day = _site.Query("ledger/ledger.db", "SELECT date(minute * 60, 'unixepoch') FROM usage").Single();
-        using var account = await StartManagementAsync();
         var report = await account.GetFromJsonAsync<JsonNode>($"/v1/account/usage-report?from={day}", Cancel);
         Assert.Equal(7, (int)report!["total"]!["results"]!);
     }
@@ -213,6 +165,12 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
         var record = _site[suffix.Length > 0 ? "data/originals.bucket" : "data/objects.bucket"];
         await Wait.UntilAsync(() => File.ReadAllLines(record).Length == 2, "the bucket's ID is recorded");
         await _site.MoveAsync(0);
+        Assert.Equal(2, (await _site.ListBucketAsync("pictures/")).Count);
+
+        // The migration has given the original a new version.
+        using var client = await ConnectAsync(server);
+        var image = await client.GetByteArrayAsync(Sign("a"), Cancel);
+        await Wait.UntilAsync(() => CountCachedImages(_site["data"]) == 3, "the image is on the disk");
         await MoveSite.StopAsync(server);
         _site.Write("region/settings/edge.conf", $"{section}__Prefix={_site.Name}-other/");
         Assert.Contains("stay there", await _site.MoveAsync(2, Final));
@@ -225,6 +183,126 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
         await Wait.UntilAsync(
             async () => (await edge.GetAsync("/v1/originals", Cancel)).IsSuccessStatusCode, "the edge knows the key");
         await AssertOriginalsAsync(edge, "a", "small");
+
+        // Without a worker, only the cache can have the image. A slow lookup is a miss, which waits for its deadline.
+        await Wait.UntilAsync(
+            async () => (await edge.GetAsync(Sign("a"), Cancel)).IsSuccessStatusCode, "the edge finds the image",
+            TimeSpan.FromMinutes(3));
+        Assert.Equal(image, await edge.GetByteArrayAsync(Sign("a"), Cancel));
+    }
+
+    private static string Sign(string original)
+    {
+        var path = $"/w:4/plain/original:///{original}";
+        byte[] signed = [0xbb, 0x22, .. Encoding.ASCII.GetBytes(path)];
+        return $"/{Base64Url.EncodeToString(HMACSHA256.HashData(Convert.FromHexString("aa11"), signed))}{path}";
+    }
+
+    private static int CountCachedImages(string data) =>
+        Directory.GetFiles(Path.Combine(data, "pictures"), "*.2", SearchOption.AllDirectories).Length;
+
+    private async Task AssertUnpreparedRegionIsNamedAsync()
+    {
+        const string Options = "region/settings/manage.conf";
+        var prepared = File.ReadAllText(_site[Options]);
+        _site.Write(Options, prepared.Replace($"Port={engines.Postgres.Port}", $"Port={FreePort.Take()}"));
+        Assert.Contains($"sh {_site["region/steps.sh"]} prepare", await _site.MoveAsync(2));
+        _site.Write(Options, prepared);
+    }
+
+    private async Task AssertUsedBucketIsUnchangedAsync()
+    {
+        var seal = File.ReadAllText(_site["region/secrets/seal"]);
+        await _site.PutInBucketAsync("theirs", "text");
+        Assert.Contains("'theirs'", await _site.MoveAsync(2));
+        await _site.PutInBucketAsync("server-move", "another");
+        Assert.Contains("Another server", await _site.MoveAsync(2));
+        Assert.Equal(seal, File.ReadAllText(_site["region/secrets/seal"]));
+        await _site.DeleteFromBucketAsync("server-move");
+        await _site.DeleteFromBucketAsync("theirs");
+    }
+
+    private async Task AssertOnlyTheBucketIsRepairedAsync()
+    {
+        var file = Directory.GetFiles(_site["data/objects/contents"], "*", SearchOption.AllDirectories)
+            .Single(path => new FileInfo(path).Length == GetImage("a").Length);
+        File.WriteAllBytes(file, GetImage("b"));
+        Assert.Contains("original 'a'", await _site.MoveAsync(1, Final));
+        await AssertNoRoleStartsAsync("manage");
+        File.WriteAllBytes(file, GetImage("a"));
+        await _site.PutInBucketAsync("future/replaced", "changed");
+        await _site.DeleteFromBucketAsync("future/deleted");
+        Assert.Contains("including 2 originals; 3 new or changed", await _site.MoveAsync(0, Final));
+    }
+
+    // Each image has the marker of one tag. MinIO accepts a clock that is up to 15 minutes ahead.
+    private async Task AssertAgingImagesAreCopiedAgainAsync()
+    {
+        _site.Write("region/settings/edge.json", """{ "Pictures": { "Cache": { "SharedKeep": "1h" } } }""");
+        var usual = _site.Environment;
+        var clock = FakeClockEnvironment.Ahead(TimeSpan.FromMinutes(10));
+        _site.Environment = [.. usual, .. clock.Select(variable => (variable.Key, variable.Value))];
+        Assert.Contains("; 4 new or changed", await _site.MoveAsync(0));
+        _site.Environment = usual;
+    }
+
+    private async Task AssertLaterDataIsUnchangedAsync()
+    {
+        await _site.PutInBucketAsync("theirs", "text");
+        Assert.Contains("'theirs'", await _site.MoveAsync(2, Final));
+        Assert.Contains("theirs", await ListAsync());
+        _site.Query("ledger/ledger.db", "UPDATE epochs SET recorder = 'x' || recorder");
+        Assert.Contains("ledger has usage of its own", await _site.MoveAsync(2, Final));
+        _site.Query("ledger/ledger.db", "UPDATE epochs SET recorder = substr(recorder, 2)");
+        await _site.DeleteFromBucketAsync("theirs");
+    }
+
+    // Returns the key of the replay.
+    private string AddReplayAndMergedUsage()
+    {
+        var due = new WebhookDue("t-1", Guid.CreateVersion7(DateTimeOffset.UnixEpoch), DateTimeOffset.UnixEpoch, true);
+        var ticket = Convert.ToHexString(TicketSerializer.Write(WebhookTickets.Create(due, 0, due.At)));
+        _site.Query("queue/queue.db", $"INSERT INTO tickets VALUES (1, 3, 0, 0, x'{ticket}')");
+        _site.Query("ledger/ledger.db", """
+            INSERT INTO usage SELECT tenant, minute, 'a#0#0', lane, class, 9, 7, 0, 0, 0 FROM usage LIMIT 1;
+            DELETE FROM usage WHERE key > 'b'
+            """);
+        return WebhookKeys.GetDueKey(due).ToString();
+    }
+
+    private async Task AssertUnknownTablesAreRejectedAsync()
+    {
+        foreach (var database in (string[])["ledger/ledger.db", "queue/queue.db", "management/management.db"])
+        {
+            _site.Query(database, "CREATE TABLE more (a)");
+            Assert.Contains("more", await _site.MoveAsync(2, Final));
+            _site.Query(database, "DROP TABLE more");
+        }
+    }
+
+    private async Task KillFinalCopyAsync()
+    {
+        await using var blocker = await engines.OpenAsync(_site.Name);
+        await QueryAsync(blocker, "BEGIN; LOCK TABLE tenants IN SHARE MODE");
+        var move = _site.Start([.. _site.MoveArguments, Final]);
+        await Wait.UntilAsync(
+            async () => await QueryAsync(blocker, "SELECT count(*) FROM pg_locks WHERE NOT granted") is 1L,
+            "the copy waits for the table");
+        await move.DisposeAsync();
+    }
+
+    private async Task PurgeAsync(HttpClient client, string original)
+    {
+        var purge = new { source = $"original:///{original}" };
+        (await client.PostAsJsonAsync("/v1/account/purges", purge, Cancel)).EnsureSuccessStatusCode().Dispose();
+        await Wait.UntilAsync(() => CountCachedImages(_site["data"]) == 1, "the server has deleted the image");
+    }
+
+    private async Task AssertCommandsNameTheRegionAsync()
+    {
+        string[][] commands = [["tenants", "list"], ["originals", "list"], ["bill", "seal"]];
+        foreach (var command in commands)
+            Assert.Contains("moved to a region", await _site.RunAsync(2, [.. command, "--data", _site["data"]]));
     }
 
     private async Task<IEnumerable<string>> ListAsync() => (await _site.ListBucketAsync()).Order();
@@ -236,19 +314,20 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
         return client;
     }
 
-    private Task<HttpClient> StartManagementAsync() => ConnectAsync(_site.StartRole("manage"));
-
     private async Task AssertNoRoleStartsAsync(params string[] roles)
     {
-        foreach (var role in roles)
-            Assert.Contains("millrace move --final", await MoveSite.ExpectAsync(2, _site.StartRole(role)));
+        var errors = await Task.WhenAll(roles.Select(role => MoveSite.ExpectAsync(2, _site.StartRole(role))));
+        Assert.All(errors, text => Assert.Contains("millrace move --final", text));
     }
 
     // The tenant's key and the new owner token work, and the audit log cannot be changed.
-    private async Task AssertManagementAsync()
+    private async Task<MillraceProcess> AssertManagementAsync()
     {
-        using var client = await StartManagementAsync();
-        Assert.Contains("first", await client.GetStringAsync("/v1/account/whoami", Cancel));
+        var management = _site.StartRole("manage");
+        using var client = await ConnectAsync(management);
+        var identity = await client.GetStringAsync("/v1/account/whoami", Cancel);
+        Assert.Contains("first", identity);
+        Assert.Equal(_site.PublicUrl, (string?)JsonNode.Parse(identity)!["publicUrl"]);
         var token = File.ReadAllText(_site["region/secrets/owner.token"]).Trim();
         client.DefaultRequestHeaders.Authorization = new("Bearer", token);
         var audit = await client.GetFromJsonAsync<JsonNode>("/admin/v1/audit", Cancel);
@@ -258,9 +337,10 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
 
         // The copy would have to advance a sequence.
         Assert.Equal(0L, await QueryAsync(database, "SELECT count(*) FROM pg_sequences"));
+        return management;
     }
 
-    /// <summary>The directory of a stopped server, with originals and usage.</summary>
+    /// <summary>The directory of a stopped server, with originals, cached images and usage.</summary>
     public sealed class Template : IAsyncLifetime
     {
         internal TemporaryDirectory Folder { get; } = new();
@@ -269,12 +349,12 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
 
         public async ValueTask InitializeAsync()
         {
-            Folder.Write("millrace.json", System.Text.Encoding.UTF8.GetBytes(Settings));
+            Folder.Write("millrace.json", Encoding.UTF8.GetBytes(Settings));
             await using var server = MillraceProcess.Serve(Folder.Path, "--kernels", "1");
             using var client = await server.ConnectWithKeyAsync();
             await PutAsync(client, "a", "small");
-            using var image = new ByteArrayContent(GetImage("small"));
-            (await client.PostAsync("/v1/images:convert?width=4", image, Cancel)).EnsureSuccessStatusCode().Dispose();
+            foreach (var original in (string[])["a", "small"]) await client.GetByteArrayAsync(Sign(original), Cancel);
+            await Wait.UntilAsync(() => CountCachedImages(Folder.Path) == 2, "the images are on the disk");
             Key = server.ApiKey;
             await MoveSite.StopAsync(server);
         }
