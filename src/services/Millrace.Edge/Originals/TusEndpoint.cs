@@ -121,14 +121,18 @@ internal sealed class TusEndpoint(
         var uploads = GetUploads(call);
         if (await uploads.FindAsync(call.Tenant, id, call.RequestAborted) is { } record)
             return new(id, await receiver.MeasureAsync(call, id), record.Metadata, IsComplete: false);
-        if (await uploads.FindReceiptAsync(id, call.RequestAborted) is not { } hash) return null;
+        return await IsStoredAsync(call, grant, id) ? new(id, new(id.Length, 0), "", IsComplete: true) : null;
+    }
+
+    private async Task<bool> IsStoredAsync(ApiRequest call, UploadGrant grant, UploadId id)
+    {
+        if (await GetUploads(call).FindReceiptAsync(id, call.RequestAborted) is not { } hash) return false;
 
         // A client that uploads the file again after its deletion would otherwise report success at once.
         var current = await libraries.Open(call.Caller).ResolveAsync(grant.Path, call.RequestAborted);
 
         // The receipts that release 0.7 has stored are empty.
-        var isStored = hash == "" ? current?.Stored.Bytes == id.Length : current?.Stored.Sha256 == hash;
-        return isStored ? new(id, new(id.Length, 0), "", IsComplete: true) : null;
+        return hash.Length == 0 ? current?.Stored.Bytes == id.Length : current?.Stored.Sha256 == hash;
     }
 
     private UnfinishedUploads GetUploads(ApiRequest call) => libraries.Select(call.Caller).Unfinished;
