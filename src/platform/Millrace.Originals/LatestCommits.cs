@@ -9,7 +9,8 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     /// <summary>The time after which a store counts as slow, so that the last known commit is used.</summary>
     public static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
 
-    private static readonly long CacheBytesMax = ProcessMemory.Limit(64L << 20, divisor: 32);
+    // One generation, which is half of this, holds the commits of 100,000 tenants with few originals.
+    private static readonly long CacheBytesMax = ProcessMemory.Limit(256L << 20, divisor: 16);
 
     private readonly Lock _lock = new();
     private readonly GenerationCache<Entry> _entries = new(CacheBytesMax, entry => entry.Bytes);

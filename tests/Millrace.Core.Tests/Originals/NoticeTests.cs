@@ -41,6 +41,28 @@ public sealed class NoticeTests
     }
 
     [Fact]
+    [Trait("Length", "long")]
+    public async Task Reads_OfAllTenantsOfARegion_FindTheirCommitsInMemory()
+    {
+        await PutAsync(_writer, "a", "1", tenant: Quiet);
+        var objects = _harness.Store.Keys.Where(key => key.StartsWith($"originals/{Quiet}/", StringComparison.Ordinal))
+            .ToDictionary(key => key, key => _harness.Store.Bytes(ObjectKey.Parse(key))!);
+        var tenants = Enumerable.Range(0, 100_000).Select(Name).ToList();
+        foreach (var tenant in tenants)
+        {
+            foreach (var (key, bytes) in objects)
+                _harness.Store.Set(ObjectKey.Parse(key.Replace(Quiet, tenant, StringComparison.Ordinal)), bytes);
+            await ServeAsync(tenant);
+        }
+        await _reader.Notices.Round;
+        var before = _store.Reads;
+
+        foreach (var tenant in tenants) Assert.Equal(1, await ServeAsync(tenant));
+
+        Assert.Equal(before, _store.Reads);
+    }
+
+    [Fact]
     public async Task Deletion_OfATenantThatWasIdleForAnHour_IsNoticed()
     {
         await WarmAsync();
