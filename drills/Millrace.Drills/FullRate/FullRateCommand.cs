@@ -57,7 +57,15 @@ internal static class FullRateCommand
                 await SeededBucket.StartAsync(plan.Tenants, kept, Path.Combine(folder, "store"), cancellationToken);
             await using var region = await RateRegion.StartAsync(plan, store, folder, cancellationToken);
             var run = new FullRateRun(plan, region, store, folder, TimeProvider.System);
-            return Judge(plan, await run.RunAsync(cancellationToken), folder);
+            try
+            {
+                await run.RunAsync(cancellationToken);
+            }
+            finally
+            {
+                Report.Print(run.Results);
+            }
+            return Judge(plan, run.Results, folder);
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested
             && exception is InvalidOperationException or TimeoutException or HttpRequestException
@@ -69,7 +77,6 @@ internal static class FullRateCommand
 
     private static int Judge(RatePlan plan, IReadOnlyList<CheckResult> results, string folder)
     {
-        Report.Print(results);
         var text = $"at {plan.Rate:N0} requests per second from {plan.Tenants:N0} tenants; {folder}";
         if (results.Any(result => result.State is CheckState.Broken)) return Finish(Failed, $"failed {text}");
         return results.Any(result => result.State is CheckState.Unknown)

@@ -19,11 +19,14 @@ internal sealed class FullRateRun(
 
     private readonly List<CheckResult> _results = [];
 
+    /// <summary>The checks so far, which remain available if a later step fails.</summary>
+    public IReadOnlyList<CheckResult> Results => _results;
+
     // The metrics of the edge that is killed are lost.
     private IEnumerable<RoleProcess> Survivors => region.Edges.SkipLast(1);
 
     /// <exception cref="InvalidOperationException">A step could not be completed.</exception>
-    public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         var (judge, month) = (new ImageJudge(time), time.GetUtcNow());
         using var client = new ImageClient(plan.Tenants, judge);
@@ -48,7 +51,6 @@ internal sealed class FullRateRun(
         _results.Add(RateChecks.CheckLedgerRows(allRows - rows, allRecords - records));
         Console.Out.WriteLine("billing");
         _results.Add(RateChecks.CheckInvoices(await BillAsync(month, cancellationToken), client));
-        return _results;
     }
 
     private async Task WarmAsync(RateLoad load, RateMeter meter, CancellationToken cancellationToken)
@@ -98,6 +100,7 @@ internal sealed class FullRateRun(
         if (await Recorders.StopAsync(region, cancellationToken) is [var journal, ..])
             throw new InvalidOperationException($"The usage in {journal} was not shipped.");
         await region.Billing!.StopAsync();
+        await store.RestartWithoutCredentialsAsync(cancellationToken);
         var storage = new JsonObject { ["S3"] = RegionStore.Describe(store.Endpoint) };
         var billing = new BillingRunner(region, storage, Path.Combine(folder, "billing"), month);
         (await billing.SealAsync(cancellationToken)).EnsureSuccess("bill seal");
