@@ -156,7 +156,7 @@ public sealed class RegionErasureTests : IDisposable
     {
         await using var eu = await StartRegionAsync(new("eu"), _store);
         await using var us = await StartRegionAsync(new("us"), _store);
-        var erasure = new ErasureState { Id = new(KeyServer.Tenant, "subject", Guid.NewGuid()) };
+        var erasure = new ErasureState { Id = new(KeyServer.Tenant, "subject", Guid.Empty) };
         ErasedItem both = new(ErasedKind.Original, "a"), late = new(ErasedKind.Original, "b");
 
         await us.Get<ErasureCounter>().AddAsync(erasure, us.Get<OriginalLibraries>().All[1], [both], Cancel);
