@@ -89,7 +89,7 @@ public sealed class EditTests(ConsoleFixture console)
             server, server.OwnerToken, $"operator/tenants/{tenant.Id}/settings");
         var (page, error) = (tab.Page, tab.Page.Locator(".toast-error"));
 
-        await page.Field("Tenant name").FillAsync("Mine");
+        await page.Field("Tenant name").FillAsync("Contested and renamed");
         await server.AdminAsync(HttpMethod.Post, $"admin/v1/tenants/{tenant.Id}:suspend");
         await page.Button("Save").ClickAsync();
 
