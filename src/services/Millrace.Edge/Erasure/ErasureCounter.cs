@@ -7,7 +7,7 @@ namespace Millrace.Edge.Erasure;
 /// <summary>Counts what this region's part of an erasure deletes, or what a dry run finds. Thread-safe.</summary>
 internal sealed class ErasureCounter(OriginalLibraries libraries, IRegionDirectory regions)
 {
-    /// <summary>Call this before the items are deleted. A repetition counts nothing twice, except in a dry run.</summary>
+    /// <summary>Call this before deleting the items. Only a dry run counts a repeated item twice.</summary>
     /// <param name="library">The library whose store contains the items.</param>
     public async Task AddAsync(
         ErasureState erasure, OriginalLibrary library, List<ErasedItem> items, CancellationToken cancellationToken)

@@ -47,7 +47,7 @@ internal sealed class ErasureState
     /// <summary>The jobs that have been found, but could not be erased yet.</summary>
     public List<Guid> Jobs { get; init; } = [];
 
-    /// <summary>What a dry run has found, or the one job. Other erasures count in an <see cref="ErasureTally"/>.</summary>
+    /// <summary>What a dry run has found, or the one job. Other erasures use an <see cref="ErasureTally"/>.</summary>
     public ErasureDto Counts { get; set; } = ErasureDto.Nothing;
 
     /// <summary>The number of removed files, which only shows the progress.</summary>

@@ -131,7 +131,7 @@ internal sealed class TusEndpoint(
         // A client that uploads the file again after its deletion would otherwise report success at once.
         var current = await libraries.Open(call.Caller).ResolveAsync(grant.Path, call.RequestAborted);
 
-        // The receipts that release 0.7 has stored are empty.
+        // A stored receipt can lack the hash.
         return hash.Length == 0 ? current?.Stored.Bytes == id.Length : current?.Stored.Sha256 == hash;
     }
 
