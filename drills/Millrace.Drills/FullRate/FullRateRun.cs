@@ -100,7 +100,6 @@ internal sealed class FullRateRun(
         if (await Recorders.StopAsync(region, cancellationToken) is [var journal, ..])
             throw new InvalidOperationException($"The usage in {journal} was not shipped.");
         await region.Billing!.StopAsync();
-        await store.RestartWithoutCredentialsAsync(cancellationToken);
         var storage = new JsonObject { ["S3"] = RegionStore.Describe(store.Endpoint) };
         var billing = new BillingRunner(region, storage, Path.Combine(folder, "billing"), month);
         (await billing.SealAsync(cancellationToken)).EnsureSuccess("bill seal");

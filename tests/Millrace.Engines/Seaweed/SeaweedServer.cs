@@ -14,11 +14,8 @@ public sealed class SeaweedServer : ServerProcess
 
     private static readonly string[] Services = ["s3", "master", "volume", "filer"];
 
-    private readonly ProcessStartInfo _start;
-
-    private SeaweedServer(ProcessStartInfo start, int port)
-        : base("SeaweedFS", start, Path.Combine(start.WorkingDirectory, "seaweedfs.log")) =>
-        (_start, Ports) = (start, [port]);
+    private SeaweedServer(string folder, int port)
+        : base("SeaweedFS", CreateStartInfo(folder, port), Path.Combine(folder, "seaweedfs.log")) => Ports = [port];
 
     public Uri Endpoint => new(Invariant($"http://127.0.0.1:{Ports[0]}"));
 
@@ -27,19 +24,9 @@ public sealed class SeaweedServer : ServerProcess
     /// <param name="port">The first of eight free ports. The data records them, so a restart needs the same.</param>
     public static async Task<SeaweedServer> StartAsync(string folder, int port, CancellationToken cancellationToken)
     {
-        var server = new SeaweedServer(CreateStartInfo(Directory.CreateDirectory(folder).FullName, port), port);
+        var server = new SeaweedServer(Directory.CreateDirectory(folder).FullName, port);
         await server.StartAsync(cancellationToken);
         return server;
-    }
-
-    /// <summary>Restarts the server so that it checks no signatures, and thus accepts clients with any clock.</summary>
-    public async Task RestartWithoutCredentialsAsync(CancellationToken cancellationToken)
-    {
-        Signal(Signals.Terminate);
-        await WaitForExitAsync();
-        _start.Environment.Remove("AWS_ACCESS_KEY_ID");
-        _start.Environment.Remove("AWS_SECRET_ACCESS_KEY");
-        await StartAsync(cancellationToken);
     }
 
     private static ProcessStartInfo CreateStartInfo(string folder, int port)
