@@ -8,12 +8,13 @@ internal sealed class CommitLog(IObjectStore store)
 {
     /// <summary>Returns a commit that was the latest at some time during the call.</summary>
     /// <param name="known">An earlier commit of the tenant from which to search.</param>
+    /// <param name="answered">Called when the store has answered a step of the search.</param>
     public async Task<IndexCommit> ReadLatestAsync(
-        string tenant, IndexCommit known, CancellationToken cancellationToken)
+        string tenant, IndexCommit known, CancellationToken cancellationToken, Action? answered = null)
     {
         var log = Open(tenant);
         IndexCommit? read = null;
-        var latest = await log.FindLatestAsync(known.Number, ConfirmAsync, cancellationToken);
+        var latest = await log.FindLatestAsync(known.Number, ConfirmAsync, cancellationToken, answered);
         return latest == 0 ? IndexCommit.None : read ?? known;
 
         async Task<bool> ConfirmAsync(long number) => number == known.Number

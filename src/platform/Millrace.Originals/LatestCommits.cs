@@ -6,7 +6,7 @@ namespace Millrace.Originals;
 /// <summary>Caches the latest commit of recently used tenants. Thread-safe.</summary>
 internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeProvider time)
 {
-    /// <summary>The time after which a store counts as slow, so that the last known commit is used.</summary>
+    /// <summary>The time without an answer from the store after which the last known commit is used.</summary>
     public static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
 
     // One generation, which is half of this, holds the commits of 100,000 tenants with few originals.
@@ -19,9 +19,11 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     public async Task<IndexCommit> ReadAsync(string tenant, CancellationToken cancellationToken)
     {
         var (known, started) = (_entries.Find(tenant), time.GetTimestamp());
-        var latest = await log.ReadLatestAsync(tenant, known?.Commit ?? IndexCommit.None, cancellationToken);
+        var latest = await log.ReadLatestAsync(tenant, known?.Commit ?? IndexCommit.None, cancellationToken, Answered);
         Record(tenant, latest, started, known);
         return latest;
+
+        void Answered() => known?.WaitsSince = time.GetTimestamp();
     }
 
     /// <summary>
@@ -53,10 +55,18 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     /// <param name="started">The timestamp from before the commit was stored.</param>
     public void Record(string tenant, IndexCommit commit, long started) => Record(tenant, commit, started, null);
 
-    // Completes after RefreshWait at the latest, so a hanging store delays only the requests of that period.
-    private async Task RefreshAsync(string tenant, Entry entry) =>
-        await TryReadAsync(tenant, entry).WaitAsync(RefreshWait, time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    // A refresh takes several requests. A hanging store delays only the callers of one RefreshWait.
+    private async Task RefreshAsync(string tenant, Entry entry)
+    {
+        entry.WaitsSince = time.GetTimestamp();
+        var read = TryReadAsync(tenant, entry);
+        while (!read.IsCompleted)
+        {
+            var left = RefreshWait - time.GetElapsedTime(entry.WaitsSince);
+            if (left <= TimeSpan.Zero) return;
+            await read.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     private async Task TryReadAsync(string tenant, Entry entry)
     {
@@ -95,6 +105,9 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
 
         public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes)
             + ((commit.GarbageFiles?.Count ?? 0) * IndexNode.ItemBytes);
+
+        /// <summary>The timestamp since which a refresh has had no answer from the store.</summary>
+        public long WaitsSince { get; set; }
 
         public Task? Refresh { get; set; }
     }

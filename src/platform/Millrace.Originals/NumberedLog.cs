@@ -17,13 +17,14 @@ internal sealed class NumberedLog(IObjectStore store, string prefix, ObjectKey c
     /// <summary>Returns the number of an entry that was the latest at some time during the call, or 0.</summary>
     /// <param name="known">An earlier entry from which to search, or 0.</param>
     /// <param name="confirm">Returns whether an entry still exists. It may also read the entry.</param>
+    /// <param name="answered">Called when the store has answered a step of the search.</param>
     public async Task<long> FindLatestAsync(
-        long known, Func<long, Task<bool>> confirm, CancellationToken cancellationToken)
+        long known, Func<long, Task<bool>> confirm, CancellationToken cancellationToken, Action? answered = null)
     {
         var start = known > 0 ? known : await ReadCollectedAsync(cancellationToken);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            var last = await FindLastAsync(start, number => ExistsAsync(number, cancellationToken));
+            var last = await FindLastAsync(start, ProbeAsync);
             if (last == 0 ? await ReadCollectedAsync(cancellationToken) == 0 : await confirm(last)) return last;
 
             // The start has been deleted. Concurrent sweeps can also leave an outdated position, which a listing fixes.
@@ -32,6 +33,13 @@ internal sealed class NumberedLog(IObjectStore store, string prefix, ObjectKey c
             start = Math.Max(start, await ListAsync(cancellationToken).LastOrDefaultAsync(cancellationToken));
         }
         throw IndexObjects.Missing(GetKey(start));
+
+        async Task<bool> ProbeAsync(long number)
+        {
+            var exists = await ExistsAsync(number, cancellationToken);
+            answered?.Invoke();
+            return exists;
+        }
     }
 
     /// <summary>Returns the number before which entries may have been deleted, or 0.</summary>

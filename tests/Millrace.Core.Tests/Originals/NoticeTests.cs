@@ -63,6 +63,23 @@ public sealed class NoticeTests
     }
 
     [Fact]
+    public async Task Deletion_WhileTheStoreAnswersSlowly_IsNoticed()
+    {
+        await PutAsync(_writer, "a", "1", tenant: Quiet);
+        Assert.Equal(1, await ServeAsync(Quiet));
+        await _writer.DeleteAsync(Quiet, "a", WriteConditions.None, Cancel);
+        _harness.Time.Advance(AgeMax);
+        _store.Delay = async () =>
+        {
+            // The reader gets the chance to give up.
+            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Cancel);
+            _harness.Time.Advance(LatestCommits.RefreshWait * 0.6);
+        };
+
+        Assert.Null(await ServeAsync(Quiet));
+    }
+
+    [Fact]
     public async Task Deletion_OfATenantThatWasIdleForAnHour_IsNoticed()
     {
         await WarmAsync();
@@ -232,6 +249,8 @@ public sealed class NoticeTests
 
         public bool DropsNotices { get; init; }
 
+        public Func<Task> Delay { get; set; } = () => Task.CompletedTask;
+
         public bool HasAtomicCreates { get; set; } = true;
 
         public Task<PutOutcome> PutAsync(
@@ -243,8 +262,11 @@ public sealed class NoticeTests
         public Task<StoredObject?> GetAsync(ObjectKey key, ByteRange? range, CancellationToken cancellationToken) =>
             Count(store.GetAsync(key, range, cancellationToken));
 
-        public Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken) =>
-            Count(store.HeadAsync(key, cancellationToken));
+        public async Task<ObjectHead?> HeadAsync(ObjectKey key, CancellationToken cancellationToken)
+        {
+            await Delay();
+            return await Count(store.HeadAsync(key, cancellationToken));
+        }
 
         public IAsyncEnumerable<ObjectHead> ListAsync(
             string prefix, ObjectKey? after, CancellationToken cancellationToken) =>
