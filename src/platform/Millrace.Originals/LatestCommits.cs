@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Millrace.Core.Buffers;
 using Millrace.Originals.Notices;
 
@@ -6,14 +7,16 @@ namespace Millrace.Originals;
 /// <summary>Caches the latest commit of recently used tenants. Thread-safe.</summary>
 internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeProvider time)
 {
-    /// <summary>The time without an answer from the store after which the last known commit is used.</summary>
-    public static readonly TimeSpan RefreshWait = TimeSpan.FromSeconds(1);
+    // More would only wait for a connection until they time out, and delay the reading of the notices.
+    private const int RefreshesMax = 64;
 
     // One generation, which is half of this, holds the commits of 100,000 tenants with few originals.
     private static readonly long CacheBytesMax = ProcessMemory.Limit(256L << 20, divisor: 16);
 
     private readonly Lock _lock = new();
     private readonly GenerationCache<Entry> _entries = new(CacheBytesMax, entry => entry.Bytes);
+    private readonly Channel<Entry> _refreshing = Channel.CreateBounded<Entry>(RefreshesMax);
+    private long _answeredAt;
 
     /// <summary>Returns a commit that includes every write that completed before the call, on any server.</summary>
     public async Task<IndexCommit> ReadAsync(string tenant, CancellationToken cancellationToken)
@@ -23,7 +26,11 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
         Record(tenant, latest, started, known);
         return latest;
 
-        void Answered() => known?.WaitsSince = time.GetTimestamp();
+        void Answered()
+        {
+            _answeredAt = time.GetTimestamp();
+            known?.WaitsSince = _answeredAt;
+        }
     }
 
     /// <summary>
@@ -55,23 +62,18 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     /// <param name="started">The timestamp from before the commit was stored.</param>
     public void Record(string tenant, IndexCommit commit, long started) => Record(tenant, commit, started, null);
 
-    // A refresh takes several requests. A hanging store delays only the callers of one RefreshWait.
-    private async Task RefreshAsync(string tenant, Entry entry)
-    {
-        entry.WaitsSince = time.GetTimestamp();
-        var read = TryReadAsync(tenant, entry);
-        while (!read.IsCompleted)
-        {
-            var left = RefreshWait - time.GetElapsedTime(entry.WaitsSince);
-            if (left <= TimeSpan.Zero) return;
-            await read.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    // Later callers find the completed task, so a hanging store delays only the first ones.
+    private Task RefreshAsync(string tenant, Entry entry) => StoreWait.WhileAnsweringAsync(
+        TryReadAsync(tenant, entry), () => entry.WaitsSince == 0 ? _answeredAt : entry.WaitsSince, time);
 
     private async Task TryReadAsync(string tenant, Entry entry)
     {
+        entry.WaitsSince = 0;
+        await _refreshing.Writer.WriteAsync(entry);
+        entry.WaitsSince = time.GetTimestamp();
         Task read = ReadAsync(tenant, CancellationToken.None);
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _refreshing.Reader.TryRead(out _);
 
         // The store's metrics report a failure. The next attempt follows after the usual interval.
         if (read.IsCompletedSuccessfully) return;
@@ -106,7 +108,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
         public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes)
             + ((commit.GarbageFiles?.Count ?? 0) * IndexNode.ItemBytes);
 
-        /// <summary>The timestamp since which a refresh has had no answer from the store.</summary>
+        /// <summary>The timestamp since which a refresh has had no answer, or 0 while it waits for its turn.</summary>
         public long WaitsSince { get; set; }
 
         public Task? Refresh { get; set; }

@@ -63,6 +63,48 @@ public sealed class NoticeTests
     }
 
     [Fact]
+    public async Task Reads_AfterAPauseOfTheProcess_WaitForTheNoticesInsteadOfAskingTheStore()
+    {
+        await WarmAsync();
+        await PutAsync(_writer, "a", "22", tenant: Name(Tenants - 1));
+        _harness.Time.Advance(5 * AgeMax);
+        var (before, answers) = (_store.Reads, new TaskCompletionSource());
+        _harness.Store.OnGet = _ => answers.Task;
+
+        var sizes = Task.WhenAll(Enumerable.Range(0, Tenants).Select(Name).Select(ServeAsync));
+        answers.SetResult();
+
+        Assert.Equal(2, (await sizes)[^1]);
+        Assert.InRange(_store.Reads - before, 1, Tenants / 10);
+    }
+
+    [Fact]
+    public async Task Reads_WithoutNoticesFromAHangingStore_SendFewRequestsAndServeTheLastCommits()
+    {
+        _store.HasAtomicCreates = false;
+        await WarmAsync();
+        _harness.Time.Advance(AgeMax);
+        var (requests, never) = (0, new TaskCompletionSource());
+        _store.Delay = () =>
+        {
+            Interlocked.Increment(ref requests);
+            return never.Task;
+        };
+
+        var sizes = Task.WhenAll(Enumerable.Range(0, Tenants).Select(Name).Select(ServeAsync));
+        await Wait.UntilAsync(
+            () =>
+            {
+                _harness.Time.Advance(StoreWait.SilenceMax);
+                return sizes.IsCompleted;
+            },
+            "all are served");
+
+        Assert.All(await sizes, size => Assert.Equal(1, size));
+        Assert.InRange(requests, 1, Tenants / 4);
+    }
+
+    [Fact]
     public async Task Deletion_WhileTheStoreAnswersSlowly_IsNoticed()
     {
         await PutAsync(_writer, "a", "1", tenant: Quiet);
@@ -73,7 +115,7 @@ public sealed class NoticeTests
         {
             // The reader gets the chance to give up.
             await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Cancel);
-            _harness.Time.Advance(LatestCommits.RefreshWait * 0.6);
+            _harness.Time.Advance(StoreWait.SilenceMax * 0.6);
         };
 
         Assert.Null(await ServeAsync(Quiet));

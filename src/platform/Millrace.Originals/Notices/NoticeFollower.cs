@@ -15,13 +15,14 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
     private NoticeTrail? _trail;
     private (Task Settled, long StartedAt)? _round;
     private bool _isStarting;
-    private bool _isSlow;
+    private RoundState _state;
+    private long _answeredAt;
     private (long Start, int Count) _window;
 
-    // The timestamp since which there has been enough demand and no failure, or null.
-    private long? _steadySince;
+    // Whether there is enough demand for reading the notices.
+    private bool _isBusy;
 
-    /// <summary>Completes when the latest round of reads has ended, or counts as slow.</summary>
+    /// <summary>Completes when the latest round of reads has ended, or the store is silent.</summary>
     public Task Round
     {
         get
@@ -32,24 +33,27 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
 
     /// <summary>
     /// Returns a timestamp within <paramref name="ageMax"/> at which a commit counts as the latest, or null if the
-    /// caller must ask the store. While the store is slow, a commit without a known successor counts as the latest.
+    /// caller must ask the store. While the store is silent, a commit without a known successor counts as the latest.
     /// </summary>
     /// <param name="readAt">A timestamp after which the store has shown that the commit is the latest.</param>
     public async ValueTask<long?> ConfirmAsync(
         string tenant, long number, long readAt, TimeSpan ageMax, CancellationToken cancellationToken)
     {
         var asked = time.GetTimestamp();
-        if (Demand(ageMax) is not { } trail || !trail.Confirms(tenant, number, readAt)) return null;
-        if (time.GetElapsedTime(trail.CheckedAt, asked) >= ageMax && FindRoundToAwait(trail) is { } round)
-            await round.WaitAsync(cancellationToken);
-        lock (_lock)
+        for (var trail = Demand(ageMax); trail is not null; trail = Advance(ageMax))
         {
             // The time is read first, because notices can arrive meanwhile.
             var checkedAt = trail.CheckedAt;
-            if (trail != _trail || !trail.Confirms(tenant, number, readAt)) return null;
+            if (!trail.Confirms(tenant, number, readAt)) return null;
             if (time.GetElapsedTime(checkedAt, asked) < ageMax) return checkedAt;
-            return _isSlow && checkedAt >= _steadySince ? asked : null;
+            lock (_lock)
+            {
+                if (!_isBusy || _state == RoundState.Failed) return null;
+                if (_state == RoundState.Silent) return asked;
+            }
+            await Round.WaitAsync(cancellationToken);
         }
+        return null;
     }
 
     /// <summary>Counts a tenant that needs a check, and keeps the trail current. Returns the trail, or null.</summary>
@@ -57,12 +61,16 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
     {
         // If two writers can both create a notice, one of them is lost.
         if (!store.HasAtomicCreates || ageMax == TimeSpan.Zero) return null;
+        lock (_lock) Count(time.GetTimestamp(), ageMax);
+        return Advance(ageMax);
+    }
+
+    private NoticeTrail? Advance(TimeSpan ageMax)
+    {
         lock (_lock)
         {
-            var now = time.GetTimestamp();
-            Count(now, ageMax);
             if (_trail is not null && time.GetElapsedTime(_trail.CheckedAt) > NoticeLane.PositionAgeMax) _trail = null;
-            if (_steadySince is not null && IsRoundDue(ageMax)) StartRound(now);
+            if (_isBusy && IsRoundDue(ageMax)) StartRound(time.GetTimestamp());
             return _trail;
         }
     }
@@ -72,10 +80,11 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
         var intervals = time.GetElapsedTime(_window.Start, now) / ageMax;
         if (intervals >= 1)
         {
-            if (intervals >= 2 || _window.Count < DemandMin) _steadySince = null;
+            // After a pause, the state of the last round says nothing about the store.
+            if (intervals >= 2 || _window.Count < DemandMin) (_isBusy, _state) = (false, RoundState.Answered);
             _window = (now, 0);
         }
-        if (++_window.Count >= DemandMin) _steadySince ??= now;
+        _isBusy |= ++_window.Count >= DemandMin;
     }
 
     // A round that hangs is not awaited, because a later request can succeed.
@@ -83,12 +92,6 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
     {
         if (_round is not var (settled, startedAt)) return true;
         return !_isStarting && settled.IsCompleted && time.GetElapsedTime(startedAt) >= ageMax / 2;
-    }
-
-    // After a pause, a round can have much to read, and would be mistaken for a slow store.
-    private Task? FindRoundToAwait(NoticeTrail trail)
-    {
-        lock (_lock) return !_isSlow && trail.CheckedAt >= _steadySince ? Round : null;
     }
 
     private void StartRound(long now)
@@ -100,34 +103,49 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
         using (ExecutionContext.SuppressFlow()) _round = (Task.Run(() => SettleAsync(ReadAsync(trail, now))), now);
     }
 
-    private async Task SettleAsync(Task reading)
+    private async Task SettleAsync(Task<RoundState> reading)
     {
-        await reading.WaitAsync(LatestCommits.RefreshWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        lock (_lock) _isSlow = !reading.IsCompleted;
+        await StoreWait.WhileAnsweringAsync(reading, () => _answeredAt, time);
+        var state = reading.IsCompleted ? await reading : RoundState.Silent;
+        lock (_lock) _state = state;
     }
 
-    private async Task ReadAsync(NoticeTrail? trail, long now)
+    private async Task<RoundState> ReadAsync(NoticeTrail? trail, long now)
     {
         try
         {
             if (trail is null)
             {
-                var started = await NoticeTrail.StartAsync(store, now);
+                var started = await NoticeTrail.StartAsync(store, now, Answered);
                 lock (_lock) _trail = started;
             }
-            else if (!await trail.TryAdvanceAsync(now))
+            else if (!await trail.TryAdvanceAsync(now, Answered))
             {
                 lock (_lock) _trail = null;
             }
+            return RoundState.Answered;
         }
         catch (IOException)
         {
-            // The store's metrics report the failure. Callers ask the store themselves until a round succeeds.
-            lock (_lock) _steadySince = null;
+            // The store's metrics report the failure.
+            return RoundState.Failed;
         }
         finally
         {
             lock (_lock) _isStarting &= trail is not null;
         }
+
+        void Answered() => _answeredAt = time.GetTimestamp();
+    }
+
+    private enum RoundState
+    {
+        Answered,
+
+        /// <summary>A commit without a known successor counts as the latest.</summary>
+        Silent,
+
+        /// <summary>Callers ask the store themselves, because it may reject only the requests for notices.</summary>
+        Failed,
     }
 }

@@ -52,7 +52,8 @@ internal sealed class NoticeLane(IObjectStore store, int index)
         == PutOutcome.Stored;
 
     /// <summary>Returns all notices after a position, in their order.</summary>
-    public async Task<List<Notice>> ReadAsync(long position, CancellationToken cancellationToken)
+    /// <param name="answered">Called when the store has answered a step.</param>
+    public async Task<List<Notice>> ReadAsync(long position, Action answered, CancellationToken cancellationToken)
     {
         // A distant reader must catch up with a writer whose requests are faster.
         List<Notice> notices = [];
@@ -61,6 +62,7 @@ internal sealed class NoticeLane(IObjectStore store, int index)
             var keys = Enumerable.Range(1, count).Select(step => _log.GetKey(position + notices.Count + step)).ToList();
             var found = await Task.WhenAll(
                 keys.Select(key => store.ReadJsonAsync(key, IndexJson.Default.Notice, cancellationToken)));
+            answered();
             notices.AddRange(found.TakeWhile(notice => notice is not null)!);
             if (found.Contains(null)) return notices;
         }

@@ -25,13 +25,13 @@ internal sealed class NoticeTrail
 
     /// <summary>Returns null while a writer of the store stores no notices.</summary>
     /// <param name="now">The current timestamp.</param>
-    public static async Task<NoticeTrail?> StartAsync(IObjectStore store, long now)
+    public static async Task<NoticeTrail?> StartAsync(IObjectStore store, long now, Action answered)
     {
         if (await HasSilentWriterAsync(store)) return null;
         var lanes = NoticeLane.CreateAll(store);
         var positions = await Task.WhenAll(lanes.Select(lane => lane.FindStartAsync(CancellationToken.None)));
         var trail = new NoticeTrail(store, lanes, positions, now);
-        return await trail.TryAdvanceAsync(now) ? trail : null;
+        return await trail.TryAdvanceAsync(now, answered) ? trail : null;
     }
 
     /// <summary>Returns whether a commit was still the latest at <see cref="CheckedAt"/>.</summary>
@@ -43,10 +43,12 @@ internal sealed class NoticeTrail
 
     /// <summary>Reads the new notices. Returns false if the trail has become incomplete.</summary>
     /// <param name="now">The current timestamp.</param>
-    public async Task<bool> TryAdvanceAsync(long now)
+    /// <param name="answered">Called when the store has answered a step of a lane.</param>
+    public async Task<bool> TryAdvanceAsync(long now, Action answered)
     {
         var hasSilentWriter = HasSilentWriterAsync(_store);
-        await Task.WhenAll([hasSilentWriter, .. Enumerable.Range(0, _lanes.Length).Select(ReadAsync)]);
+        var reads = Enumerable.Range(0, _lanes.Length).Select(lane => ReadAsync(lane, answered));
+        await Task.WhenAll([hasSilentWriter, .. reads]);
         if (await hasSilentWriter) return false;
         lock (_lock) _checkedAt = Math.Max(_checkedAt, now);
         return true;
@@ -59,10 +61,10 @@ internal sealed class NoticeTrail
         return store.ListAsync(prefix, after, CancellationToken.None).AnyAsync().AsTask();
     }
 
-    private async Task ReadAsync(int lane)
+    private async Task ReadAsync(int lane, Action answered)
     {
         var position = Volatile.Read(ref _positions[lane]);
-        var notices = await _lanes[lane].ReadAsync(position, CancellationToken.None);
+        var notices = await _lanes[lane].ReadAsync(position, answered, CancellationToken.None);
         lock (_lock)
         {
             foreach (var (tenant, number) in notices.SelectMany(notice => notice.Commits))
