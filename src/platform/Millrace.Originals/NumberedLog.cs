@@ -24,11 +24,13 @@ internal sealed class NumberedLog(IObjectStore store, string prefix, ObjectKey c
         var start = known > 0 ? known : await ReadCollectedAsync(cancellationToken);
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            var last = await FindLastAsync(start, ProbeAsync);
-            if (last == 0 ? await ReadCollectedAsync(cancellationToken) == 0 : await confirm(last)) return last;
+            var last = await FindLastAsync(Math.Max(start, 1), ProbeAsync);
+            if (await confirm(last)) return last;
 
             // The start has been deleted. Concurrent sweeps can also leave an outdated position, which a listing fixes.
+            var wasEmpty = start == 0 && last == 1;
             start = await ReadCollectedAsync(cancellationToken);
+            if (wasEmpty && start == 0) return 0;
             if (attempt == 0) continue;
             start = Math.Max(start, await ListAsync(cancellationToken).LastOrDefaultAsync(cancellationToken));
         }
