@@ -59,31 +59,39 @@ internal sealed class IndexWriter(
     {
         var ((commit, state), started) = (await editor.BuildAsync(cancellationToken), time.GetTimestamp());
         var notice = _notices.AnnounceAsync(tenant, commit.Number);
-        if (basis.Number == 0)
-        {
-            await store.PutAsync(
-                ObjectKey.Parse(OriginalKeys.Tenants + tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
-        }
-        if (editor.NewHistory is { } days)
-        {
-            await store.WriteJsonAsync(
-                OriginalKeys.Node(tenant, commit.History!), days, IndexJson.Default.StoredBytesDayArray, PutMode.Create,
-                cancellationToken);
-        }
-        await Parallel.ForEachAsync(
-            editor.Draft.Nodes,
-            new ParallelOptions { MaxDegreeOfParallelism = ConcurrentWritesMax, CancellationToken = cancellationToken },
-            async (node, canceled) => await tree.WriteAsync(tenant, node.Key, node.Value, canceled));
-        if (state is not null) await trash.WriteAsync(tenant, state, cancellationToken);
 
         // The notice precedes the commit, so that a crash cannot hide a commit from other edges.
-        await notice.WaitAsync(cancellationToken);
+        await Task.WhenAll(notice.WaitAsync(cancellationToken), StorePartsAsync());
         if (time.GetUtcNow() - editor.OldestUpload > UploadAgeMax)
             throw new ObjectStoreException(ObjectStoreFault.Unavailable, $"An upload of {tenant} took too long.");
         if (!await log.TryAppendAsync(tenant, commit, cancellationToken)) return null;
         latest.Record(tenant, commit, started);
         await ReleaseAsync(editor.Draft.Released);
         return commit;
+
+        async Task StorePartsAsync()
+        {
+            if (basis.Number == 0)
+            {
+                await store.PutAsync(
+                    ObjectKey.Parse(OriginalKeys.Tenants + tenant), Stream.Null, 0, PutMode.Replace, cancellationToken);
+            }
+            if (editor.NewHistory is { } days)
+            {
+                await store.WriteJsonAsync(
+                    OriginalKeys.Node(tenant, commit.History!), days, IndexJson.Default.StoredBytesDayArray,
+                    PutMode.Create, cancellationToken);
+            }
+            await Parallel.ForEachAsync(
+                editor.Draft.Nodes,
+                new ParallelOptions
+                {
+                    MaxDegreeOfParallelism = ConcurrentWritesMax,
+                    CancellationToken = cancellationToken,
+                },
+                async (node, canceled) => await tree.WriteAsync(tenant, node.Key, node.Value, canceled));
+            if (state is not null) await trash.WriteAsync(tenant, state, cancellationToken);
+        }
     }
 
     private async Task ReleaseAsync(List<ObjectKey> files)
