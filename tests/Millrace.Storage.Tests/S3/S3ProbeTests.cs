@@ -184,6 +184,18 @@ public sealed class S3ProbeTests(SharedSwift swift)
     }
 
     [Fact]
+    public async Task Get_WhenBucketIsMissing_Throws()
+    {
+        using var store = swift.Open(await swift.OptionsAsync() with { Bucket = "missing" });
+
+        var refusal = await Assert.ThrowsAsync<ObjectStoreException>(
+            () => store.GetAsync(ObjectKey.Parse("a"), null, CancellationToken.None));
+
+        Assert.Equal(ObjectStoreFault.Refused, refusal.Fault);
+        Assert.Contains("404 NoSuchBucket", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Check_WhenBucketIsMissing_Throws()
     {
         using var store = swift.Open(await swift.OptionsAsync() with { Bucket = "missing" });

@@ -20,6 +20,10 @@ internal static class S3ClientFactory
     public static AmazonS3Client CreateReader(S3ObjectStoreOptions options, AWSCredentials? credentials) =>
         credentials is null ? new Reader(Configure(options)) : new Reader(credentials, Configure(options));
 
+    /// <inheritdoc cref="Create"/>
+    public static S3LookupClient CreateLookup(S3ObjectStoreOptions options, AWSCredentials? credentials) =>
+        credentials is null ? new(Configure(options)) : new(credentials, Configure(options));
+
     private static AmazonS3Config Configure(S3ObjectStoreOptions options)
     {
         var region = AwsRegions.Resolve(options.Region);

@@ -11,6 +11,7 @@ namespace Millrace.Storage.S3;
 /// <summary>Converts S3 errors to <see cref="ObjectStoreException"/> and decides whether to retry.</summary>
 internal static class S3Failure
 {
+    private const string NoSuchBucket = "NoSuchBucket";
     private const HttpStatusCode InsufficientStorage = (HttpStatusCode)507;
 
     // Multiplies the retry delay after a 429. With the default delay this gives one second, because Cloudflare R2
@@ -27,7 +28,18 @@ internal static class S3Failure
 
     /// <summary>Checks whether the store reported that the object does not exist.</summary>
     public static bool IsNotFound(AmazonS3Exception exception) =>
-        exception.StatusCode == HttpStatusCode.NotFound && exception.ErrorCode != "NoSuchBucket";
+        exception.StatusCode == HttpStatusCode.NotFound && exception.ErrorCode != NoSuchBucket;
+
+    /// <summary>Reads the body of a 404 response, which says whether only the object is missing.</summary>
+    /// <exception cref="AmazonS3Exception">The bucket does not exist.</exception>
+    public static async Task ThrowIfBucketIsMissingAsync(Stream body, CancellationToken cancellationToken)
+    {
+        using var reader = new StreamReader(body);
+        var text = await reader.ReadToEndAsync(cancellationToken);
+        if (!text.Contains($">{NoSuchBucket}<", StringComparison.Ordinal)) return;
+        throw new AmazonS3Exception(
+            "The bucket does not exist.", ErrorType.Sender, NoSuchBucket, requestId: null, HttpStatusCode.NotFound);
+    }
 
     /// <summary>Wraps an SDK exception.</summary>
     /// <param name="what">The attempted operation, including the object key or bucket name.</param>

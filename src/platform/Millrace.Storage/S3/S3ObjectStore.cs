@@ -18,6 +18,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
 {
     private readonly S3ObjectStoreOptions _options;
     private readonly AmazonS3Client _client;
+    private readonly S3LookupClient _lookups;
     private readonly StoreRetryPolicy _retries;
     private readonly S3Uploader _put;
     private readonly S3Probe _probe;
@@ -38,6 +39,7 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
     {
         (_options, _time) = (options.Value, time);
         _client = S3ClientFactory.Create(_options, credentials);
+        _lookups = S3ClientFactory.CreateLookup(_options, credentials);
         _retries = new StoreRetryPolicy(
             new RetrySettings(_options.SilenceTimeout, _options.RetryDelay, _options.TriesMax),
             (what, exception) => S3Failure.Classify(_options, what, exception), metrics.RecordRetry, time,
@@ -109,15 +111,9 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
         $"get the metadata of '{key}'",
         async silence =>
         {
-            try
-            {
-                var head = await _client.GetObjectMetadataAsync(_options.Bucket, GetS3Key(key), silence.Token);
-                return new ObjectHead(key, head.ContentLength, ToUtc(head.LastModified));
-            }
-            catch (AmazonS3Exception exception) when (S3Failure.IsNotFound(exception))
-            {
-                return (ObjectHead?)null;
-            }
+            var head = await _lookups.GetObjectMetadataAsync(_options.Bucket, GetS3Key(key), silence.Token);
+            if (head.HttpStatusCode == HttpStatusCode.NotFound) return (ObjectHead?)null;
+            return new ObjectHead(key, head.ContentLength, ToUtc(head.LastModified));
         },
         cancellationToken);
 
@@ -153,7 +149,11 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
 
     public bool HasAtomicCreates => !_options.AllowRacingCreates;
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _client.Dispose();
+        _lookups.Dispose();
+    }
 
     private string GetS3Key(ObjectKey key) => _options.Prefix + key;
 
@@ -173,16 +173,14 @@ public sealed class S3ObjectStore : IObjectStore, IDisposable
             var last = requested.Length is { } length ? requested.Offset + length - 1 : (long?)null;
             request.ByteRange = new Amazon.S3.Model.ByteRange($"bytes={requested.Offset}-{last}");
         }
-        try
+        var answer = await _lookups.GetObjectAsync(request, silence.Token);
+        if (answer.HttpStatusCode == HttpStatusCode.NotFound)
         {
-            var answer = await _client.GetObjectAsync(request, silence.Token);
-            var head = new ObjectHead(key, GetTotalLength(answer), ToUtc(answer.LastModified));
-            return new StoredObject(head, new S3DownloadStream(answer, key, _options.SilenceTimeout, _time));
-        }
-        catch (AmazonS3Exception exception) when (S3Failure.IsNotFound(exception))
-        {
+            using (answer) await S3Failure.ThrowIfBucketIsMissingAsync(answer.ResponseStream, silence.Token);
             return null;
         }
+        var head = new ObjectHead(key, GetTotalLength(answer), ToUtc(answer.LastModified));
+        return new StoredObject(head, new S3DownloadStream(answer, key, _options.SilenceTimeout, _time));
     }
 
     // For a range request, the total length is in the Content-Range header, for example "bytes 3-6/10".
