@@ -92,7 +92,7 @@ internal sealed class ImageUrlHandler(
         RequestLogData.From(context).UsesFallback = true;
         var status = options.Value.FallbackStatus == 0 ? problem.Kind.Status : options.Value.FallbackStatus;
         if (fallback.Owner.Sources.IsServer) fallback = fallback with { Status = status };
-        return await ServeAsync(context, usage, new(fallback, CacheKey.Compute(fallback))) is null ? null : problem;
+        return await ServeAsync(context, usage, new(fallback)) is null ? null : problem;
     }
 
     private async Task<Problem?> ServeAsync(HttpContext context, RequestUsage usage, ParsedRequest parsed)
@@ -102,7 +102,7 @@ internal sealed class ImageUrlHandler(
         var resolution = await ResolveAsync(parsed.Request, context.RequestAborted);
         if (resolution.Value is not { } request) return resolution.Error;
 
-        var key = request is { Watermarks: [], Original: null } ? parsed.Key : CacheKey.Compute(request);
+        var key = parsed.GetKey(request);
         var conditions = request.Status == StatusCodes.Status200OK
             ? Preconditions.From(context.Request.Headers, request)
             : default;

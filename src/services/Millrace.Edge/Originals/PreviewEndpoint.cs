@@ -57,7 +57,7 @@ internal sealed class PreviewEndpoint(OriginalLibraries libraries, ImageUrlHandl
             IsPrivate = true,
             Original = new(library, caller.Tenant, original),
         };
-        await images.RespondAsync(call.Context, new(request, CacheKey.Compute(request)));
+        await images.RespondAsync(call.Context, new(request));
         return ApiResponse.Written;
     }
 

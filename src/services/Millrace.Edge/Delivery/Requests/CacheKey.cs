@@ -51,7 +51,7 @@ internal static class CacheKey
         return BinaryPrimitives.ReadUInt128BigEndian(digest);
     }
 
-    // Every cache hit computes a key, so each thread reuses these objects.
+    // Many cache hits compute a key, so each thread reuses these objects.
     private sealed record Scratch(ArrayBufferWriter<byte> Buffer, Utf8JsonWriter Writer, IncrementalHash Hash)
     {
         public static Scratch Create()

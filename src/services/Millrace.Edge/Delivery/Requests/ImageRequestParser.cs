@@ -52,7 +52,7 @@ internal sealed class ImageRequestParser(
         {
             var request = Parse(http, target, owner);
             if (!request.IsSuccess) return request.Error;
-            parsed = new(request.Value, CacheKey.Compute(request.Value));
+            parsed = new(request.Value);
             // With client hints, the result also depends on other headers.
             if (!options.Value.ClientHints) _recent.Add(target, accept, parsed);
         }

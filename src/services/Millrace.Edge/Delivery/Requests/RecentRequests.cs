@@ -14,7 +14,7 @@ internal sealed class RecentRequests
     // The approximate size of a parsed request.
     private const int SlotBytes = 2048;
 
-    private static readonly uint SlotCount = (uint)(ProcessMemory.Limit(16L << 20, divisor: 64) / SlotBytes);
+    private static readonly uint SlotCount = (uint)(ProcessMemory.Limit(64L << 20, divisor: 64) / SlotBytes);
 
     private readonly Slot?[] _slots = new Slot?[SlotCount];
 
@@ -51,6 +51,3 @@ internal sealed class RecentRequests
 
     private sealed record Slot(uint Hash, string Target, string Accept, ParsedRequest Parsed);
 }
-
-/// <summary>A request whose watermark has not been loaded, and its cache key if it needs no watermark.</summary>
-internal sealed record ParsedRequest(ImageRequest Request, UInt128 Key);
