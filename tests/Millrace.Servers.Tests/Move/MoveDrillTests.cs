@@ -69,6 +69,7 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         await MoveSite.StopAsync(await _site.ServeAsync());
         var tenant = _site.Query("management/management.db", "SELECT Id FROM tenants").Single();
         await StoredOriginals.AddAsync(_site["data"], tenant, Enumerable.Range(0, 50_000).Select(GetPath), default);
+        AddCachedImages(10_000);
         await TimeAsync("the first copy");
         await StoredOriginals.AddAsync(
             _site["data"], tenant, Enumerable.Range(0, 100).Select(number => GetPath(number * 500) + "-new"), default);
@@ -78,6 +79,17 @@ public sealed class MoveDrillTests(MoveEngines engines, SingleBroker broker, ITe
         Assert.Matches(@"including 50100 originals; [1-4]\d\d new or changed", report);
 
         static string GetPath(int number) => $"photos/{number:D5}";
+    }
+
+    // The move copies the files without parsing them. A name has a stamp, a key, a tenant, a source and a tag.
+    private void AddCachedImages(int count)
+    {
+        var folder = Directory.CreateDirectory(_site["data/pictures/00"]).FullName;
+        foreach (var number in Enumerable.Range(1, count))
+        {
+            var name = $"{number:x16}{number:x30}00{1:x16}{number:x16}{number:x16}.2";
+            File.WriteAllBytes(Path.Combine(folder, name), new byte[8_000]);
+        }
     }
 
     private async Task<string> TimeAsync(string what, params string[] options)

@@ -189,6 +189,12 @@ public sealed class MoveTests(MoveEngines engines, MoveTests.Template template)
             async () => (await edge.GetAsync(Sign("a"), Cancel)).IsSuccessStatusCode, "the edge finds the image",
             TimeSpan.FromMinutes(3));
         Assert.Equal(image, await edge.GetByteArrayAsync(Sign("a"), Cancel));
+
+        // Both versions of the original have a cached image.
+        Assert.Equal(3, (await _site.ListBucketAsync("pictures/")).Count);
+        (await edge.PostAsJsonAsync("/v1/originals:erase", new { path = "a" }, Cancel)).EnsureSuccessStatusCode();
+        await Wait.UntilAsync(
+            async () => (await _site.ListBucketAsync("pictures/")).Count == 1, "the moved images are erased");
     }
 
     private static string Sign(string original)
