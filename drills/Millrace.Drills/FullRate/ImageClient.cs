@@ -31,6 +31,7 @@ internal sealed class ImageClient(int tenants, ImageJudge judge) : IDisposable
     /// <summary>The number of images that each tenant has received.</summary>
     public long[] Images { get; } = new long[tenants];
 
+    /// <summary>The bytes of the images that were converted, because those of cache hits are free.</summary>
     public long[] Bytes { get; } = new long[tenants];
 
     /// <summary>The tenant of each request whose connection failed. It may or may not be billed.</summary>
@@ -65,8 +66,10 @@ internal sealed class ImageClient(int tenants, ImageJudge judge) : IDisposable
         var image = buffer.Memory[..length];
         await (await response.Content.ReadAsStreamAsync()).ReadExactlyAsync(image);
         Interlocked.Increment(ref Images[tenant]);
-        Interlocked.Add(ref Bytes[tenant], length);
-        var isHit = response.Headers.NonValidated["Cache-Status"].ToString().Contains("hit", StringComparison.Ordinal);
+        var status = response.Headers.NonValidated["Cache-Status"].ToString();
+        var isHit = status.Contains("hit", StringComparison.Ordinal);
+        if (!isHit && !status.Contains("collapsed", StringComparison.Ordinal))
+            Interlocked.Add(ref Bytes[tenant], length);
         return new(isHit, sentAt is { } at ? judge.CheckImage(tenant, image.Span, at) : null);
     }
 

@@ -15,20 +15,18 @@ internal static class RateChecks
     private const double MegabytesMax = 1_000;
     private const double GrowthMax = 1.2;
 
-    public static IEnumerable<CheckResult> CheckLoad(RatePlan plan, RateTimeline timeline, int changes)
+    public static IEnumerable<CheckResult> CheckLoad(RateTimeline timeline, int changes)
     {
-        var (offered, succeeded) = ((long)plan.Rate * plan.Seconds, timeline.Succeeded.Sum());
+        var (offered, succeeded) = ((long)timeline.Rate * timeline.Seconds, timeline.Succeeded.Sum());
         var errors = string.Concat(timeline.Errors.Select(error => Invariant($"; {error.Key}: {error.Value:N0}")));
         yield return CheckResult.Expect(
             "responses", succeeded >= SuccessMin * offered,
-            Invariant($"{succeeded:N0} of {offered:N0} succeeded ({(double)succeeded / offered:P3}){errors}"));
+            Invariant($"{succeeded:N0} of {offered:N0} succeeded ({(double)succeeded / offered:P3}), ")
+                + Invariant($"of which {timeline.Hits:N0} were hits{errors}"));
 
-        var (median, slowest) = (timeline.GetHitLatency(0.5, ..), timeline.GetHitLatency(0.99, ..));
-        yield return CheckResult.Expect(
-            "latency", slowest < LatencyMillisecondsMax,
-            Invariant($"{timeline.Hits:N0} hits, median {median} ms, 99th percentile {slowest} ms"));
+        yield return CheckLatency(timeline, ..);
 
-        var conversions = (double)timeline.Conversions.Sum() / plan.Seconds;
+        var conversions = (double)timeline.Conversions.Sum() / timeline.Seconds;
         yield return CheckResult.Expect(
             "conversions", Math.Round(conversions) >= RatePlan.ConversionsPerSecond,
             Invariant($"{conversions:0.0} photos were converted per second"));
@@ -38,7 +36,7 @@ internal static class RateChecks
             "images", changes, Invariant($"{changes:N0} originals were replaced or deleted"),
             [.. wrong.Select(error => Invariant($"{error.Key}: {error.Value:N0}"))]);
 
-        var thirds = timeline.EdgeMegabytes.Chunk((plan.Seconds + 2) / 3).Select(third => third.Max()).ToList();
+        var thirds = timeline.EdgeMegabytes.Chunk((timeline.Seconds + 2) / 3).Select(third => third.Max()).ToList();
         yield return CheckResult.Expect(
             "memory", thirds[^1] <= GrowthMax * thirds[^2] && thirds.Max() <= MegabytesMax,
             $"an edge's peaks in the thirds of the run: {string.Join(", ", thirds.Select(Format))}");
@@ -46,13 +44,25 @@ internal static class RateChecks
         static string Format(double? megabytes) => Invariant($"{megabytes:0} MB");
     }
 
-    public static CheckResult CheckStoreRequests(double requests, double offered) => CheckResult.Expect(
-        "store", requests < StoreRequestsPerHitMax * offered,
-        Invariant($"{requests / offered:0.000} requests of the edges per image, including conversions and changes"));
+    public static CheckResult CheckLatency(RateTimeline timeline, Range seconds)
+    {
+        var (median, slowest) = (timeline.GetHitLatency(0.5, seconds), timeline.GetHitLatency(0.99, seconds));
+        return CheckResult.Expect(
+            "latency", slowest < LatencyMillisecondsMax,
+            Invariant($"the median of the hits is {median} ms, and the 99th percentile {slowest} ms"));
+    }
 
-    public static CheckResult CheckLedgerRows(double rows, double records) => CheckResult.Expect(
-        "ledger", rows <= RowsPerRequestMax * records,
-        Invariant($"has caught up, with one row for every {records / rows:0.0} requests"));
+    public static CheckResult CheckStoreRequests(double requests, int hits) => CheckResult.Expect(
+        "store", requests < StoreRequestsPerHitMax * hits, Invariant($"{requests / hits:0.000} requests per hit"));
+
+    /// <param name="isDesignLoad">A lower rate has fewer requests per row, and therefore no limit.</param>
+    public static CheckResult CheckLedgerRows(double rows, double records, bool isDesignLoad)
+    {
+        var text = Invariant($"has caught up, with one row for every {records / rows:0.0} requests");
+        return isDesignLoad
+            ? CheckResult.Expect("ledger", rows <= RowsPerRequestMax * records, text)
+            : new("ledger", CheckState.Measured, text, []);
+    }
 
     /// <summary>Compares each invoice with what its tenant has received.</summary>
     public static CheckResult CheckInvoices(IReadOnlyDictionary<string, TenantBill> invoices, ImageClient client)
@@ -66,7 +76,7 @@ internal static class RateChecks
             var excess = billed.Results + billed.CacheHits - images;
             var isExact = excess == 0 && billed.BytesOut == bytes;
             if (isExact || (excess > 0 && excess <= interrupted.GetValueOrDefault(tenant))) continue;
-            differences.Add(Invariant($"tenant {tenant} got {images} images of {bytes} B, and was billed {billed}"));
+            differences.Add(Invariant($"tenant {tenant} got {images} images and {bytes} B, but was billed {billed}"));
         }
         var text = Invariant($"{invoices.Count:N0} invoices, of which {differences.Count:N0} differ from the client's ")
             + Invariant($"counts; {client.Interrupted.Count:N0} requests were interrupted");

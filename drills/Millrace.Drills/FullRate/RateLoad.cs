@@ -6,8 +6,8 @@ using Millrace.Harness.Running;
 namespace Millrace.Drills.FullRate;
 
 /// <summary>
-/// Offers requests at a fixed rate, whether or not earlier ones have been answered. The tenant of rank n sends 1/n as
-/// much as the first. A latency counts from the time at which the request was due.
+/// Offers requests at a fixed rate, whether or not earlier ones have been answered. A latency counts from the time at
+/// which the request was due.
 /// </summary>
 internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge judge, TimeProvider time) : IDisposable
 {
@@ -22,13 +22,16 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
     private const int ChangedTenants = 200;
     private const int Widths = 500;
 
+    // The backlog of a rate that is too high must end before the next rate is tried.
+    private const int InFlightMax = 50_000;
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Photos _photos = new(Checkout.Root);
     private readonly HttpClient _api = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = ResponseTimeout };
-    private readonly double[] _shares = SumShares(plan.Tenants);
+    private readonly TenantMix _tenants = new(plan.Tenants);
     private readonly Random _random = new(1);
     private int _conversions;
     private int _inFlight;
@@ -39,19 +42,24 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
     /// <summary>The number of acknowledged replacements and deletions.</summary>
     public int Changes { get; private set; }
 
-    /// <summary>Stores the photos, and requests each tenant's image from each edge.</summary>
+    /// <summary>Requests each tenant's image from each of some edges.</summary>
     /// <exception cref="InvalidOperationException">An image was not served.</exception>
-    public async Task WarmAsync(CancellationToken cancellationToken)
+    public async Task WarmAsync(IReadOnlyList<RoleProcess> edges, CancellationToken cancellationToken)
     {
         var requests =
-            from step in Enumerable.Range(0, plan.Tenants + (Edges.Count * WarmDistance))
-            from edge in Edges.Index()
+            from step in Enumerable.Range(0, plan.Tenants + (edges.Count * WarmDistance))
+            from edge in edges.Index()
             let tenant = plan.Tenants - 1 - step + (edge.Index * WarmDistance)
             where tenant >= 0 && tenant < plan.Tenants
             select (Edge: edge.Item, Tenant: tenant);
         var options =
             new ParallelOptions { MaxDegreeOfParallelism = WarmRequestsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(requests, options, (each, canceled) => WarmAsync(each.Edge, each.Tenant, canceled));
+    }
+
+    /// <exception cref="InvalidOperationException">A photo was not stored.</exception>
+    public async Task StorePhotosAsync()
+    {
         for (var tenant = 0; tenant < _photos.Count; tenant++)
         {
             if (!await TryWriteAsync(tenant, PhotoPath, _photos[tenant]))
@@ -80,12 +88,6 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
 
     public void Dispose() => _api.Dispose();
 
-    private static double[] SumShares(int tenants)
-    {
-        var sum = 0.0;
-        return [.. Enumerable.Range(1, tenants).Select(rank => sum += 1.0 / rank)];
-    }
-
     private async ValueTask WarmAsync(RoleProcess edge, int tenant, CancellationToken cancellationToken)
     {
         for (var attempt = 1; await client.GetAsync(edge, tenant) is { Error: { } error }; attempt++)
@@ -100,20 +102,22 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
     private void Offer(RateTimeline timeline, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        for (var sent = 0L; sent < (long)plan.Rate * timeline.Succeeded.Length; sent++)
+        for (var sent = 0L; sent < (long)timeline.Rate * timeline.Seconds; sent++)
         {
-            var dueAt = start + (long)((double)sent / plan.Rate * time.TimestampFrequency);
+            var dueAt = start + (long)((double)sent / timeline.Rate * time.TimestampFrequency);
             while (time.GetTimestamp() < dueAt) cancellationToken.WaitHandle.WaitOne(Tick);
             cancellationToken.ThrowIfCancellationRequested();
-            var isPhoto = sent % (plan.Rate / RatePlan.ConversionsPerSecond) == 0;
-            _ = SendAsync(timeline, (int)(sent / plan.Rate), dueAt, isPhoto);
+            var isPhoto = sent % (timeline.Rate / RatePlan.ConversionsPerSecond) == 0;
+            var second = (int)(sent / timeline.Rate);
+            if (Volatile.Read(ref _inFlight) < InFlightMax) _ = SendAsync(timeline, second, dueAt, isPhoto);
+            else timeline.Add(second, new(IsHit: false, "not sent, because too many are waiting"), default, isPhoto);
         }
     }
 
     private async Task SendAsync(RateTimeline timeline, int second, long dueAt, bool isPhoto)
     {
         var edges = Edges;
-        var (tenant, target) = isPhoto ? CreateConversion() : (ChooseTenant(), null);
+        var (tenant, target) = isPhoto ? CreateConversion() : (_tenants.Choose(_random), null);
         Interlocked.Increment(ref _inFlight);
         try
         {
@@ -124,12 +128,6 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
         {
             Interlocked.Decrement(ref _inFlight);
         }
-    }
-
-    private int ChooseTenant()
-    {
-        var found = Array.BinarySearch(_shares, _random.NextDouble() * _shares[^1]);
-        return found < 0 ? ~found : found;
     }
 
     // No combination of a photo, a width and a quality repeats.

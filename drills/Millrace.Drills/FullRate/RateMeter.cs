@@ -29,9 +29,11 @@ internal sealed class RateMeter(RunningRegion region, SeaweedServer store, TimeP
             ["ledger"] = GetCpuSeconds([region.Ledger!.Server.ProcessId]),
             ["load generator"] = Environment.CpuUsage.TotalTime.TotalSeconds,
         };
-        var requests = await SumAsync(region.Edges, "millrace_storage_duration_seconds_count", "", cancellationToken);
-        return new(cpu, requests);
+        return new(cpu, await CountStoreRequestsAsync(region.Edges, cancellationToken));
     }
+
+    public Task<double> CountStoreRequestsAsync(IEnumerable<RoleProcess> edges, CancellationToken cancellationToken) =>
+        SumAsync(edges, "millrace_storage_duration_seconds_count", "", cancellationToken);
 
     /// <summary>Adds up a metric of some processes.</summary>
     /// <param name="label">A text that the labels of a sample must contain.</param>
@@ -53,6 +55,6 @@ internal sealed class RateMeter(RunningRegion region, SeaweedServer store, TimeP
 
     public void Dispose() => _http.Dispose();
 
-    private static double GetCpuSeconds(IEnumerable<int> processes) =>
+    public static double GetCpuSeconds(IEnumerable<int> processes) =>
         processes.SelectMany(ProcessTree.SelfAndDescendants).Sum(ProcessTree.GetCpuTicks) / TicksPerSecond;
 }

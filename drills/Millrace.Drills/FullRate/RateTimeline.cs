@@ -3,12 +3,17 @@ using System.Collections.Concurrent;
 namespace Millrace.Drills.FullRate;
 
 /// <summary>The outcomes of the requests, by the second in which they were due. Thread-safe.</summary>
-internal sealed class RateTimeline(int seconds)
+internal sealed class RateTimeline(int rate, int seconds)
 {
     // Latencies are counted in steps of a millisecond, and the last step has all longer ones.
     private const int Steps = 2_001;
 
     private readonly int[][] _hits = [.. Enumerable.Range(0, seconds).Select(_ => new int[Steps])];
+
+    /// <summary>The requests that are offered per second.</summary>
+    public int Rate => rate;
+
+    public int Seconds => seconds;
 
     public int[] Succeeded { get; } = new int[seconds];
 

@@ -35,12 +35,14 @@ internal static class SeededBucket
         return await SeaweedServer.StartAsync(folder, Port, cancellationToken);
     }
 
+    public static AmazonS3Client CreateClient(SeaweedServer server) => new(
+        SwiftCluster.AccessKey, SwiftCluster.SecretKey,
+        new AmazonS3Config { ServiceURL = server.Endpoint.AbsoluteUri, ForcePathStyle = true, MaxErrorRetry = 10 });
+
     private static async Task GenerateAsync(int tenants, string folder, CancellationToken cancellationToken)
     {
         await using var server = await SeaweedServer.StartAsync(folder, Port, cancellationToken);
-        using var client = new AmazonS3Client(
-            SwiftCluster.AccessKey, SwiftCluster.SecretKey,
-            new AmazonS3Config { ServiceURL = server.Endpoint.AbsoluteUri, ForcePathStyle = true, MaxErrorRetry = 10 });
+        using var client = CreateClient(server);
         await client.PutBucketAsync(RegionStore.Bucket, cancellationToken);
         var library = new OriginalLibrary(new EmptyStore(client), TimeProvider.System);
         var options = new ParallelOptions

@@ -49,7 +49,7 @@ internal static class BulkTenants
     private static string CreateScript(int count, AesGcm seal, long revision, ulong digest)
     {
         var (tenantRows, keyRows) = (new StringBuilder(), new StringBuilder());
-        var culture = CultureInfo.InvariantCulture;
+        var (culture, first) = (CultureInfo.InvariantCulture, revision);
         for (var number = 0; number < count; number++)
         {
             var (tenant, hash) = (GetId(number), KeyHash.Compute(GetKey(number)).ToString());
@@ -66,6 +66,8 @@ internal static class BulkTenants
             COPY api_keys ("Hash", "Id", "Tenant", "Name", "Scopes", "CreatedAt", "IsRemoved", "Revision")
             FROM STDIN CSV;
             {keyRows}\.
+            INSERT INTO tenant_plans ("Tenant", "Revision", "From", "Plan")
+            SELECT "Id", "Revision", 0, "Plan" FROM tenants WHERE "Revision" > {first};
             UPDATE counter SET "Revision" = {revision}, "DigestSum" = {(long)digest},
                 "DigestEntries" = "DigestEntries" + {2 * count};
             ANALYZE;
