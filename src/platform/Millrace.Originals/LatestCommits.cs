@@ -35,7 +35,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
 
     /// <summary>
     /// Returns a commit that includes this server's writes, and other servers' writes that are older than
-    /// <paramref name="ageMax"/>. While the store is slow or unavailable, returns the last known commit.
+    /// <paramref name="ageMax"/>. While the store is silent or unavailable, returns the last known commit.
     /// </summary>
     public async ValueTask<IndexCommit> ReadRecentAsync(
         string tenant, TimeSpan ageMax, CancellationToken cancellationToken)
@@ -52,9 +52,8 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
             entry.CheckedAt = at;
             return entry.Commit;
         }
-        Task refresh;
-        lock (_lock) refresh = entry.Refresh ??= Task.Run(() => RefreshAsync(tenant, entry), CancellationToken.None);
-        await refresh.WaitAsync(cancellationToken);
+        await StoreWait.WhileAnsweringAsync(
+            GetRefresh(tenant, entry), () => GetSilentSince(entry), time, cancellationToken);
         return (_entries.Find(tenant) ?? entry).Commit;
     }
 
@@ -62,15 +61,24 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     /// <param name="started">The timestamp from before the commit was stored.</param>
     public void Record(string tenant, IndexCommit commit, long started) => Record(tenant, commit, started, null);
 
-    // Later callers find the completed task, so a hanging store delays only the first ones.
-    private Task RefreshAsync(string tenant, Entry entry) => StoreWait.WhileAnsweringAsync(
-        TryReadAsync(tenant, entry), () => entry.WaitsSince == 0 ? _answeredAt : entry.WaitsSince, time);
-
-    private async Task TryReadAsync(string tenant, Entry entry)
+    private Task GetRefresh(string tenant, Entry entry)
     {
-        entry.WaitsSince = 0;
+        lock (_lock)
+        {
+            if (entry.Refresh is { } running) return running;
+            (entry.WaitsSince, entry.HasTurn) = (time.GetTimestamp(), false);
+            return entry.Refresh = Task.Run(() => RefreshAsync(tenant, entry), CancellationToken.None);
+        }
+    }
+
+    // Until a refresh has its turn, the answers to the others show that it will get one.
+    private long GetSilentSince(Entry entry) =>
+        entry.HasTurn ? entry.WaitsSince : Math.Max(entry.WaitsSince, _answeredAt);
+
+    private async Task RefreshAsync(string tenant, Entry entry)
+    {
         await _refreshing.Writer.WriteAsync(entry);
-        entry.WaitsSince = time.GetTimestamp();
+        (entry.WaitsSince, entry.HasTurn) = (time.GetTimestamp(), true);
         Task read = ReadAsync(tenant, CancellationToken.None);
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _refreshing.Reader.TryRead(out _);
@@ -108,8 +116,10 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
         public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes)
             + ((commit.GarbageFiles?.Count ?? 0) * IndexNode.ItemBytes);
 
-        /// <summary>The timestamp since which a refresh has had no answer, or 0 while it waits for its turn.</summary>
+        /// <summary>The timestamp since which a refresh has had no answer of its own.</summary>
         public long WaitsSince { get; set; }
+
+        public bool HasTurn { get; set; }
 
         public Task? Refresh { get; set; }
     }

@@ -91,17 +91,31 @@ public sealed class NoticeTests
             return never.Task;
         };
 
-        var sizes = Task.WhenAll(Enumerable.Range(0, Tenants).Select(Name).Select(ServeAsync));
-        await Wait.UntilAsync(
-            () =>
-            {
-                _harness.Time.Advance(StoreWait.SilenceMax);
-                return sizes.IsCompleted;
-            },
-            "all are served");
+        var sizes = await WaitOutAsync(Task.WhenAll(Enumerable.Range(0, Tenants).Select(Name).Select(ServeAsync)));
 
-        Assert.All(await sizes, size => Assert.Equal(1, size));
+        Assert.All(sizes, size => Assert.Equal(1, size));
         Assert.InRange(requests, 1, Tenants / 4);
+    }
+
+    [Fact]
+    public async Task Deletion_WhoseRefreshStillWaitsAfterAnOutage_IsNoticedOnceTheStoreAnswers()
+    {
+        _store.HasAtomicCreates = false;
+        await WarmAsync();
+        await _writer.DeleteAsync(Quiet, "a", WriteConditions.None, Cancel);
+        _harness.Time.Advance(AgeMax);
+        var recovery = new TaskCompletionSource();
+        _store.Delay = () => recovery.Task;
+        await WaitOutAsync(Task.WhenAll(Enumerable.Range(0, Tenants).Select(Name).Select(ServeAsync)));
+        Assert.Equal(1, await WaitOutAsync(ServeAsync(Quiet)));
+
+        // A new tenant needs no turn.
+        _store.Delay = () => Task.CompletedTask;
+        Assert.Null(await ServeAsync("new"));
+        var size = ServeAsync(Quiet);
+        recovery.SetResult();
+
+        Assert.Null(await size);
     }
 
     [Fact]
@@ -278,6 +292,18 @@ public sealed class NoticeTests
             if (tenant == 20) await _reader.Notices.Round;
         }
         return sizes;
+    }
+
+    private async Task<T> WaitOutAsync<T>(Task<T> serving)
+    {
+        await Wait.UntilAsync(
+            () =>
+            {
+                _harness.Time.Advance(StoreWait.SilenceMax);
+                return serving.IsCompleted;
+            },
+            "the last known commits are used");
+        return await serving;
     }
 
     private async Task<long?> ServeAsync(string tenant) =>

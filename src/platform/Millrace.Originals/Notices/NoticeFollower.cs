@@ -100,12 +100,13 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
         _isStarting = trail is null;
 
         // The round must not inherit the trace of a request.
-        using (ExecutionContext.SuppressFlow()) _round = (Task.Run(() => SettleAsync(ReadAsync(trail, now))), now);
+        using (ExecutionContext.SuppressFlow()) _round = (Task.Run(() => SettleAsync(ReadAsync(trail, now), now)), now);
     }
 
-    private async Task SettleAsync(Task<RoundState> reading)
+    private async Task SettleAsync(Task<RoundState> reading, long startedAt)
     {
-        await StoreWait.WhileAnsweringAsync(reading, () => _answeredAt, time);
+        await StoreWait.WhileAnsweringAsync(
+            reading, () => Math.Max(startedAt, _answeredAt), time, CancellationToken.None);
         var state = reading.IsCompleted ? await reading : RoundState.Silent;
         lock (_lock) _state = state;
     }
