@@ -19,6 +19,9 @@ internal static class SeededBucket
     private const int Port = 7000;
     private const int WritesAtOnce = 16;
 
+    // A region stores these when it is new or has been upgraded. Without them, it would migrate every tenant.
+    private static readonly string[] MigrationMarks = ["task-runners/upgraded", "original-sweeps/trash-names"];
+
     /// <param name="kept">The directory in which generated buckets are kept.</param>
     /// <param name="folder">The new directory of the server.</param>
     public static async Task<SeaweedServer> StartAsync(
@@ -32,7 +35,11 @@ internal static class SeededBucket
             Directory.Move(folder, seed);
         }
         await Shell.RunAsync(EngineHost.Loopback, "cp", "--archive", "--reflink=auto", seed, folder);
-        return await SeaweedServer.StartAsync(folder, Port, cancellationToken);
+        var server = await SeaweedServer.StartAsync(folder, Port, cancellationToken);
+        using var client = CreateClient(server);
+        foreach (var key in MigrationMarks)
+            await client.PutObjectAsync(new() { BucketName = RegionStore.Bucket, Key = key }, cancellationToken);
+        return server;
     }
 
     public static AmazonS3Client CreateClient(SeaweedServer server) => new(

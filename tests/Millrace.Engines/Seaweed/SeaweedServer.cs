@@ -48,6 +48,9 @@ public sealed class SeaweedServer : ServerProcess
             {
                 ["AWS_ACCESS_KEY_ID"] = SwiftCluster.AccessKey,
                 ["AWS_SECRET_ACCESS_KEY"] = SwiftCluster.SecretKey,
+
+                // The server shares the processors with the region, and so trades memory for fewer collections.
+                ["GOGC"] = "400",
             },
         };
     }
