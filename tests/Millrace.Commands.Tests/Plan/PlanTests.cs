@@ -19,8 +19,12 @@ public sealed class PlanTests
         + "--cores 16 --gbit 10 --busy-percent 60 --edge-ms 1 --worker-ms 1 --kernel-ms 7 --queue-ms 0.5 "
         + "--ledger-rows 40000";
 
-    // Of the 900 requests/s that are not jobs, 450 are cache hits, which leaves 550 conversions per second.
+    // Of the 900 requests/s that are not jobs, 450 are cache hits, which leaves 550 conversions per second. The
+    // hits need another 200 rows/s.
     private const string Cached = Small + " --cache-hit-percent 50";
+
+    // Each of 3 edges writes one row per minute for each of 40,000 tenants.
+    private const string ManyHits = "--rps 10000 --jobs-percent 0 --cache-hit-percent 100 --tenants 40000 --edges 3";
 
     // 1,000 requests/s of 2 s each occupy 2,000 kernels. Ten workers have 1,000.
     private const string Slow = Small + " --conversion-ms 2000 --kernels 100 --workers 10";
@@ -40,7 +44,8 @@ public sealed class PlanTests
     [Theory]
     [InlineData(Cached, "API servers", 2, 8734, "cores", 1.145, "Gbit/s", 0.64)]
     [InlineData(Cached, "workers", 3, 3636, "cores", 5.5, "Gbit/s", 0.44)]
-    [InlineData(Cached, "usage ledger", null, 3000, "rows/s", 300.0)]
+    [InlineData(Cached, "usage ledger", null, 1000, "rows/s", 500.0)]
+    [InlineData(ManyHits, "usage ledger", null, null, "rows/s", 2000.0)]
     [InlineData(Slow, "workers", 10, 450, "kernels", 2000.0)]
     [InlineData(Cramped, "API servers", 21, 20000, "in flight", 1000.0)]
     [InlineData(SlowClients, "API servers", 3, 267, "in flight", 1000.0)]

@@ -23,6 +23,11 @@ internal sealed record CapacityPlan(
     /// <summary>Interval at which each edge reports each tenant's usage to the ledger, in seconds.</summary>
     private const double SecondsPerBatch = 10;
 
+    /// <summary>Number of tenants with hits in one batch from which an edge reports hits only once a minute.</summary>
+    private const double DeferralTenants = 1_000;
+
+    private const double SecondsPerDeferredBatch = 60;
+
     /// <summary>Measured size of a usage record in Parquet, in bytes.</summary>
     private const double BytesPerRecord = 25.8;
 
@@ -66,7 +71,7 @@ internal sealed record CapacityPlan(
 
         var single = PlanSingleServer(figures, load);
         return new CapacityPlan(
-            [edges, workers, queue, PlanLedger(figures, edges.Servers), store, leaderPart], single,
+            [edges, workers, queue, PlanLedger(figures, load, edges.Servers), store, leaderPart], single,
             load.Jobs * (figures.ImageKb + figures.ResultKb) * 1000 * SecondsPerDay,
             figures.Rps * BytesPerRecord * SecondsPerDay)
         {
@@ -112,15 +117,23 @@ internal sealed record CapacityPlan(
         load.GetInFlight(load.Kernels.Capacity, edges: 1), load.Kernels, new("puts/s", load.Puts, FileStorePuts),
         load.SingleServerSerial);
 
-    // Each job writes one row. A tenant's other requests are combined into one row per batch.
-    private static PlanPart PlanLedger(PlanFigures figures, int edges)
+    // Each job writes one row. A tenant's conversions are combined into one row per batch, and so are its hits.
+    private static PlanPart PlanLedger(PlanFigures figures, Workload load, int edges)
     {
-        var jobs = figures.JobsPercent / 100;
-        var batched = figures.Tenants * edges / SecondsPerBatch;
-        var rows = (figures.Rps * jobs) + Math.Min(figures.Rps * (1 - jobs), batched);
-        var holdsTo = figures.LedgerRows * (1 - jobs) <= batched
-            ? figures.LedgerRows
-            : jobs == 0 ? double.PositiveInfinity : (figures.LedgerRows - batched) / jobs;
+        var conversionsMax = figures.Tenants * edges / SecondsPerBatch;
+        var hitsMax = edges * Math.Max(
+            Math.Min(figures.Tenants, DeferralTenants) / SecondsPerBatch, figures.Tenants / SecondsPerDeferredBatch);
+        var (conversions, hits) = (load.Conversions - load.Jobs, load.Hits);
+
+        // Each kind either grows with the load or has reached its maximum, and the lowest of these sums applies.
+        (double Growing, double Fixed)[] sums =
+        [
+            (load.Jobs + conversions + hits, 0), (load.Jobs + hits, conversionsMax),
+            (load.Jobs + conversions, hitsMax), (load.Jobs, conversionsMax + hitsMax),
+        ];
+        var rows = sums.Min(sum => sum.Growing + sum.Fixed);
+        var holdsTo = sums.Where(sum => sum.Fixed < figures.LedgerRows)
+            .Max(sum => figures.Rps * (figures.LedgerRows - sum.Fixed) / sum.Growing);
         return new PlanPart("usage ledger", [new("rows/s", rows, figures.LedgerRows)], "rows/s", holdsTo);
     }
 }

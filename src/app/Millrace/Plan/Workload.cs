@@ -32,6 +32,9 @@ internal sealed class Workload(PlanFigures figures)
     /// <summary>Durable jobs per second.</summary>
     public double Jobs => figures.Rps * figures.JobsPercent / 100;
 
+    /// <summary>Cache hits per second.</summary>
+    public double Hits => (figures.Rps - Jobs) * figures.CacheHitPercent / 100;
+
     /// <summary>Conversions per second, including jobs. Each needs one queue message.</summary>
     public double Conversions => figures.Rps - Hits;
 
@@ -56,8 +59,6 @@ internal sealed class Workload(PlanFigures figures)
     /// <summary>The busy kernels.</summary>
     public PlanNeed Kernels => new(
         "kernels", Conversions * KernelOccupiedMs / 1000, figures.Kernels > 0 ? figures.Kernels : figures.Cores + 1);
-
-    private double Hits => (figures.Rps - Jobs) * figures.CacheHitPercent / 100;
 
     private double KernelOccupiedMs => Math.Max(figures.KernelMs, figures.ConversionMs);
 
