@@ -7,9 +7,7 @@ using Millrace.Bench.Decodes;
 using Millrace.Bench.Delivery;
 using Millrace.Bench.Encoders;
 using Millrace.Bench.Fairness;
-using Millrace.Bench.Identity;
 using Millrace.Bench.Memory;
-using Millrace.Bench.Metering;
 using Millrace.Bench.Queues;
 using Millrace.Bench.Serving;
 using Millrace.Bench.SideBySide;
@@ -19,8 +17,7 @@ var root = new RootCommand("Measure the figures that the manual publishes. See d
     BenchOptions.Short, BenchOptions.Root,
     CompareCommand.Create(), EncodersCommand.Create(), DecodesCommand.Create(), ImageUrlsCommand.Create(),
     RegionCommand.Create(), DurableCommand.Create(), MemoryCommand.Create(), KernelCrashCommand.Create(),
-    FairnessCommand.Create(), IdentityCommand.Create(), MeteringCommand.Create(), BillingCommand.Create(),
-    SweepCommand.Create(), ServingCommand.Create(),
+    FairnessCommand.Create(), BillingCommand.Create(), SweepCommand.Create(), ServingCommand.Create(),
 };
 
 // After Ctrl+C, allow time for the child servers to stop.

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Net;
-using Millrace.Bench.Identity;
 using Millrace.Bench.SideBySide;
 using Millrace.Core.Plans;
 
@@ -68,8 +67,8 @@ internal static class FairnessCommand
         var refusals = new ConcurrentQueue<double>();
         await using var edge = await BenchEdge.StartAsync(tenants, kernels, refusals, settings, cancellationToken);
         using var load = new LoadGenerator(TimeProvider.System);
-        var without = new TenantLoads(load, edge.Address, tenants);
-        var with = new TenantLoads(load, edge.Address, tenants);
+        var without = new TenantLoads(load, edge.Address);
+        var with = new TenantLoads(load, edge.Address);
         for (var round = -1; round < rounds; round++)
         {
             await without.RunAsync(span, isGreedy: false, cancellationToken);
@@ -86,7 +85,7 @@ internal static class FairnessCommand
     }
 
     /// <summary>The load of the well-behaved tenants and the greedy tenant.</summary>
-    private sealed class TenantLoads(LoadGenerator load, Uri address, BenchTenants tenants)
+    private sealed class TenantLoads(LoadGenerator load, Uri address)
     {
         private readonly List<MeasuredRequest> _others = [];
         private readonly List<MeasuredRequest> _greedy = [];
@@ -100,7 +99,7 @@ internal static class FairnessCommand
             foreach (var requests in await others) _others.AddRange(requests);
 
             Task<IEnumerable<MeasuredRequest>> SendAsync(int tenant, double perSecond) => load.RunAtRateAsync(
-                address, tenants.GetKey(tenant), BenchEdge.FakeImage.Bytes, perSecond, span, cancellationToken);
+                address, BenchTenants.GetKey(tenant), BenchEdge.FakeImage.Bytes, perSecond, span, cancellationToken);
         }
 
         public void Reset()

@@ -1,50 +1,29 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Millrace.Core.Identity;
 using Millrace.Core.Plans;
 using Millrace.Core.Tickets;
 
-namespace Millrace.Bench.Identity;
+namespace Millrace.Bench.Fairness;
 
-/// <summary>A static identity feed of generated tenants, spread over five plans, with two keys each.</summary>
+/// <summary>A static identity feed of generated tenants with one key each.</summary>
 internal sealed class BenchTenants : IIdentityFeed
 {
-    private const int Plans = 5;
-    private const int KeysEach = 2;
+    private const string Plan = "plan";
 
     private readonly IdentityEntry[] _entries;
     private readonly IdentityDigest _digest;
 
-    /// <summary>Generates the tenants.</summary>
-    /// <param name="limitsOf">
-    /// Returns a tenant's limits by index. Null selects the plan's limits, which are unlimited.
-    /// </param>
-    public BenchTenants(int tenants, Func<int, TenantLimits?>? limitsOf = null)
+    /// <param name="limitsOf">Returns a tenant's limits by index.</param>
+    public BenchTenants(int tenants, Func<int, TenantLimits?> limitsOf)
     {
-        Keys = [.. Enumerable.Range(0, tenants * KeysEach).Select(KeyText)];
-        _entries = CreateEntries(tenants, limitsOf ?? (_ => null));
+        _entries = CreateEntries(tenants, limitsOf);
         var sum = _entries.Aggregate(0UL, (sum, entry) => sum + IdentityDigest.ComputeHash(entry));
         _digest = new IdentityDigest(_entries.Length, _entries.Length, sum);
     }
 
-    /// <summary>The plaintext of all API keys.</summary>
-    public string[] Keys { get; }
-
-    public IReadOnlyList<IdentityEntry> Entries => _entries;
-
-    public async IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
-        IdentityReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var pages = _entries.Chunk(IdentityPages.EntriesMax).ToList();
-        foreach (var (index, page) in pages.Index())
-        {
-            // Serialize and parse the page, as a real feed would.
-            var text = IdentitySerializer.Write(
-                CreatePage(page, page[^1].Revision) with { IsLast = index == pages.Count - 1 });
-            yield return IdentitySerializer.ReadPage(text).Value!;
-        }
-        await Task.CompletedTask;
-    }
+    public IAsyncEnumerable<IdentityPage> ReadSnapshotAsync(
+        IdentityReader reader, CancellationToken cancellationToken) =>
+        new[] { CreatePage(_entries, _entries.Length) with { IsLast = true } }.ToAsyncEnumerable();
 
     public async ValueTask<IdentityPage> GetChangesAsync(
         IdentityReader reader, FeedPosition after, TimeSpan wait, CancellationToken cancellationToken)
@@ -61,9 +40,7 @@ internal sealed class BenchTenants : IIdentityFeed
 
     private static IdentityEntry[] CreateEntries(int tenants, Func<int, TenantLimits?> limitsOf)
     {
-        var entries = new List<IdentityEntry>();
-        for (var plan = 0; plan < Plans; plan++)
-            entries.Add(new PlanEntry { Revision = entries.Count + 1, Plan = GetPlanName(plan), Limits = Limits });
+        List<IdentityEntry> entries = [new PlanEntry { Revision = 1, Plan = Plan, Limits = Limits }];
         for (var tenant = 0; tenant < tenants; tenant++)
         {
             entries.Add(new TenantEntry
@@ -71,18 +48,15 @@ internal sealed class BenchTenants : IIdentityFeed
                 Revision = entries.Count + 1,
                 Tenant = GetTenantName(tenant),
                 State = TenantState.Active,
-                Plan = GetPlanName(tenant),
+                Plan = Plan,
                 Limits = limitsOf(tenant),
             });
-        }
-        for (var key = 0; key < tenants * KeysEach; key++)
-        {
             entries.Add(new KeyEntry
             {
                 Revision = entries.Count + 1,
-                Hash = KeyHash.Compute(KeyText(key)),
-                Id = "key_" + Digits(key).PadLeft(16, 'k'),
-                Tenant = GetTenantName(key / KeysEach),
+                Hash = KeyHash.Compute(GetKey(tenant)),
+                Id = "key_" + Digits(tenant).PadLeft(16, 'k'),
+                Tenant = GetTenantName(tenant),
                 Scopes = KeyScopes.All,
             });
         }
@@ -101,14 +75,10 @@ internal sealed class BenchTenants : IIdentityFeed
     // The names have the same length as those that the management service generates.
     private static string GetTenantName(int tenant) => "t-" + Digits(tenant).PadLeft(20, '0');
 
-    private static string GetPlanName(int number) => "plan-" + Digits(number % Plans);
-
-    private static string KeyText(int key) => ApiKeyFormat.Create(Digits(key).PadLeft(ApiKeyFormat.RandomLength, 'k'));
-
     private static string Digits(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Returns the first key of the tenant with the given index.</summary>
-    public string GetKey(int tenant) => Keys[tenant * KeysEach];
+    public static string GetKey(int tenant) =>
+        ApiKeyFormat.Create(Digits(tenant).PadLeft(ApiKeyFormat.RandomLength, 'k'));
 
     /// <summary>Limits that are effectively unlimited.</summary>
     public static TenantLimits Limits { get; } = new()
