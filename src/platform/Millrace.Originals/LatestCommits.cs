@@ -10,8 +10,8 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     // More would only wait for a connection until they time out, and delay the reading of the notices.
     private const int RefreshesMax = 64;
 
-    // One generation, which is half of this, holds the commits of 100,000 tenants with few originals.
-    private static readonly long CacheBytesMax = ProcessMemory.Limit(256L << 20, divisor: 16);
+    // One generation is half of this, and holds 100,000 tenants with few originals in a container of 1 GB.
+    private static readonly long CacheBytesMax = ProcessMemory.Limit(256L << 20, divisor: 4);
 
     private readonly Lock _lock = new();
     private readonly GenerationCache<Entry> _entries = new(CacheBytesMax, entry => entry.Bytes);

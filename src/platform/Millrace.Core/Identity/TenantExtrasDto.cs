@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Millrace.Imaging.Dialects;
 using Millrace.Imaging.Signing;
 
@@ -59,7 +60,7 @@ internal sealed class TenantExtrasDto
         return extras with { Dialects = NullIfEmpty(dialects), Budgets = NullIfEmpty(budgets) };
     }
 
-    private TenantExtras? ToExtras(List<string> regions)
+    private TenantExtras? ToExtras(IReadOnlyList<string> regions)
     {
         var pairs = ConvertAll(Pairs, form => form.ToPair());
         var sources = ConvertAll(Sources, form => form.ToSource());
@@ -85,14 +86,15 @@ internal sealed class TenantExtrasDto
         };
     }
 
-    private static List<T>? NullIfEmpty<T>(List<T> items) => items.Count == 0 ? null : items;
+    private static IReadOnlyList<T>? NullIfEmpty<T>(IReadOnlyList<T> items) => items.Count == 0 ? null : items;
 
     private static string? ParseDirectory(string text) => SourceDirectories.IsValid(text) ? text : null;
 
-    private Dictionary<string, string>? ReadPresets()
+    private IReadOnlyDictionary<string, string>? ReadPresets()
     {
+        if (Presets is not { Count: > 0 }) return ReadOnlyDictionary<string, string>.Empty;
         var presets = new Dictionary<string, string>();
-        foreach (var (name, transform) in Presets ?? [])
+        foreach (var (name, transform) in Presets)
         {
             if (transform is null) return null;
             presets[name] = transform;
@@ -104,12 +106,14 @@ internal sealed class TenantExtrasDto
         where TForm : class => things.Count == 0 ? null : [.. things.Select(form)];
 
     /// <summary>Converts every item. Returns null if any item is null or invalid.</summary>
-    internal static List<T>? ConvertAll<TForm, T>(List<TForm?>? forms, Func<TForm, T?> read)
+    internal static IReadOnlyList<T>? ConvertAll<TForm, T>(List<TForm?>? forms, Func<TForm, T?> read)
         where TForm : class
         where T : class
     {
-        var things = new List<T>(forms?.Count ?? 0);
-        foreach (var form in forms ?? [])
+        // Most lists are empty, and an edge keeps those of all tenants.
+        if (forms is not { Count: > 0 }) return [];
+        var things = new List<T>(forms.Count);
+        foreach (var form in forms)
         {
             if (form is null || read(form) is not { } thing) return null;
             things.Add(thing);

@@ -27,11 +27,11 @@ public sealed record ImageCacheOptions
     /// <summary>
     /// Maximum size of the in-memory cache, in bytes. This cache holds recently requested images of up to 256 KiB each,
     /// to avoid disk reads, and keeps working if the disk is full. It is used only if the disk cache is enabled. 0
-    /// disables the in-memory cache. Range: 0 to 1 TiB. Default: 128 MiB, or a sixteenth of the available memory if
+    /// disables the in-memory cache. Range: 0 to 1 TiB. Default: 96 MiB, or a sixteenth of the available memory if
     /// that is less.
     /// </summary>
     [Range(0, 1L << 40)]
-    public long MemoryBytesMax { get; init; } = ProcessMemory.Limit(128L << 20, divisor: 16);
+    public long MemoryBytesMax { get; init; } = ProcessMemory.Limit(96L << 20, divisor: 16);
 
     /// <summary>
     /// Minimum free disk space, in bytes. Cache entries are evicted when free space falls below this value. Range: 0 to

@@ -17,13 +17,15 @@ internal sealed class KnownSources(PurgeLog purges)
     // Up to about 45,000 sources with typical URLs.
     private static readonly long BytesMax = ProcessMemory.Limit(48L << 20, divisor: 32);
 
-    private readonly CacheIndex<(string Tenant, string Source, Guid? Version), KnownSource> _index = new();
+    private readonly CacheIndex<(string Tenant, string Source), KnownSource> _index = new();
 
     public KnownSource? Find(SourceRequest request) => _index.Find(GetKey(request));
 
-    /// <summary>Records the state of a source, unless the lease is revoked.</summary>
+    /// <summary>Records the state of a source other than an original, unless the lease is revoked.</summary>
     public void Set(SourceRequest request, KnownSource source, CacheLease lease)
     {
+        // A version of an original never changes, so its entries need no revalidation.
+        if (request.Original is not null) return;
         var bytes = RecordBytes + (sizeof(char) * (request.Source.Length + (source.Version.Tag?.Length ?? 0)
             + (source.Version.CacheControl?.Length ?? 0) + (source.Stamp?.Length ?? 0)));
         // The record is shared by variants with different tags, so a purge by any tag must remove it.
@@ -34,8 +36,7 @@ internal sealed class KnownSources(PurgeLog purges)
 
     public void Purge(IPurgeFilter filter) => _index.Purge(filter);
 
-    private static (string, string, Guid?) GetKey(SourceRequest request) =>
-        (request.Tenant, request.Source, request.Original?.Stored.Version);
+    private static (string, string) GetKey(SourceRequest request) => (request.Tenant, request.Source);
 }
 
 /// <summary>The state of a source image when it was last fetched or revalidated.</summary>

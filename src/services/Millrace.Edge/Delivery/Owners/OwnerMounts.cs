@@ -22,6 +22,10 @@ internal sealed class OwnerMounts(UrlOwner server, ImageUrlRules rules, string? 
     private readonly ConditionalWeakTable<TenantExtras, OwnerMount[]> _ofTenants = [];
     private readonly ConditionalWeakTable<TenantExtras, OwnerMount[]> _ofSiteTenant = [];
 
+    // The tenants without presets and dialects share their rules.
+    private readonly IReadOnlyList<OwnerDialect> _plain =
+        UrlOwner.ForTenant(ToAccount(NoExtras), rules, server.Signing.SignatureSize).Dialects;
+
     /// <param name="extras">The settings of the site, or of the tenant in <c>Pictures:Tenant</c>.</param>
     public OwnerMount[] ForServer(TenantExtras? extras, bool isSite) => _ofServer.GetOrAdd(
         extras ?? NoExtras, static (key, state) => state.Self.CreateForServer(key, state.isSite), (Self: this, isSite));
@@ -48,6 +52,7 @@ internal sealed class OwnerMounts(UrlOwner server, ImageUrlRules rules, string? 
         if (extras.Pictures is { IsOldSwitch: true } && OpenOriginals.AreImplied(account, isSite ? server : null))
             account = account with { Dialects = OpenOriginals.Name(account) };
         var owner = UrlOwner.ForTenant(account, rules, server.Signing.SignatureSize);
+        if (account is { Presets.Count: 0, Dialects.Count: 0 }) owner = owner with { Dialects = _plain };
         var sources = SourcePolicy.ForTenant(extras.Sources, extras.Originals);
         return [.. owner.Dialects.Select(each => Create(owner.CreatePolicy(each), sources, extras.Pictures?.Fallback))];
     }
