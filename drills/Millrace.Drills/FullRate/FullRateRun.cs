@@ -51,7 +51,8 @@ internal sealed class FullRateRun : IDisposable
         foreach (var rate in _plan.Rates)
         {
             result = (rate, await TryAsync(rate, cancellationToken));
-            if (result.Checks.TrueForAll(check => check.State is not CheckState.Broken)) break;
+            if (!result.Checks.Exists(check => check is { State: CheckState.Broken, Judge: not RateChecks.Size }))
+                break;
         }
         Console.Out.WriteLine("billing");
         result.Checks.AddRange(Print(RateChecks.CheckInvoices(await BillAsync(month, cancellationToken), _client)));

@@ -8,6 +8,9 @@ namespace Millrace.Drills.FullRate;
 /// <summary>The conditions under which a run passes.</summary>
 internal static class RateChecks
 {
+    /// <summary>The name of the check that a lower rate would not change.</summary>
+    public const string Size = "size";
+
     private const double SuccessMin = 0.999;
     private const double LatencyMillisecondsMax = 100;
     private const double StoreRequestsPerHitMax = 0.05;
@@ -38,8 +41,10 @@ internal static class RateChecks
 
         var thirds = timeline.EdgeMegabytes.Chunk((timeline.Seconds + 2) / 3).Select(third => third.Max()).ToList();
         yield return CheckResult.Expect(
-            "memory", thirds[^1] <= GrowthMax * thirds[^2] && thirds.Max() <= MegabytesMax,
+            "memory", thirds[^1] <= GrowthMax * thirds[^2],
             $"an edge's peaks in the thirds of the run: {string.Join(", ", thirds.Select(Format))}");
+        yield return CheckResult.Expect(
+            Size, thirds.Max() <= MegabytesMax, $"an edge needs at most {Format(thirds.Max())}");
 
         static string Format(double? megabytes) => Invariant($"{megabytes:0} MB");
     }
