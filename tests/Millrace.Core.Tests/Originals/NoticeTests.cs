@@ -62,12 +62,15 @@ public sealed class NoticeTests
         Assert.Equal(before, _store.Reads);
     }
 
-    [Fact]
-    public async Task Reads_AfterAPauseOfTheProcess_WaitForTheNoticesInsteadOfAskingTheStore()
+    [Theory]
+    [InlineData(5)]
+    [InlineData(240)]
+    public async Task Reads_AfterAPauseOfTheProcess_WaitForTheNoticesInsteadOfAskingTheStore(int seconds)
     {
         await WarmAsync();
         await PutAsync(_writer, "a", "22", tenant: Name(Tenants - 1));
-        _harness.Time.Advance(5 * AgeMax);
+        _harness.Time.Advance(TimeSpan.FromSeconds(seconds));
+        await _writer.Sweep.CollectAsync(Keep, Cancel);
         var (before, answers) = (_store.Reads, new TaskCompletionSource());
         _harness.Store.OnGet = _ => answers.Task;
 

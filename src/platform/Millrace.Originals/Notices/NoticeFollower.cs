@@ -69,7 +69,7 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
     {
         lock (_lock)
         {
-            if (_trail is not null && time.GetElapsedTime(_trail.CheckedAt) > NoticeLane.PositionAgeMax) _trail = null;
+            if (_trail is not null && time.GetElapsedTime(_trail.CheckedAt) > NoticeLane.TrailAgeMax) _trail = null;
             if (_isBusy && IsRoundDue(ageMax)) StartRound(time.GetTimestamp());
             return _trail;
         }

@@ -16,8 +16,14 @@ internal sealed class NoticeLane(IObjectStore store, int index)
     /// <summary>The number of lanes. All processes must agree on it.</summary>
     public const int Count = 4;
 
-    /// <summary>The time after which a position must not be used, because its successors can be deleted.</summary>
+    /// <summary>The age from which a writer must not use a position, whose successors can be deleted.</summary>
     public static readonly TimeSpan PositionAgeMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// The same for a reader, which must then ask about every tenant. It is half of the time for which notices are
+    /// kept, so a round that reaches a deleted one is itself too old to count.
+    /// </summary>
+    public static readonly TimeSpan TrailAgeMax = TimeSpan.FromMinutes(5);
 
     private const int ConcurrentReadsMax = 32;
 
