@@ -46,6 +46,8 @@ internal sealed class FullRateRun : IDisposable
     {
         var month = _time.GetUtcNow();
         await WarmAsync(cancellationToken);
+        using var measuring = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var busy = _load.KeepEdgesBusyAsync(measuring.Token);
         var hits = await MeasureHitsAsync(cancellationToken);
         (int Rate, List<CheckResult> Checks) result = (0, []);
         foreach (var rate in _plan.Rates)
@@ -54,6 +56,8 @@ internal sealed class FullRateRun : IDisposable
             if (!result.Checks.Exists(check => check is { State: CheckState.Broken, Judge: not RateChecks.Size }))
                 break;
         }
+        await measuring.CancelAsync();
+        await busy;
         Console.Out.WriteLine("billing");
         result.Checks.AddRange(Print(RateChecks.CheckInvoices(await BillAsync(month, cancellationToken), _client)));
         return (result.Rate, [.. hits, .. result.Checks]);
@@ -151,7 +155,10 @@ internal sealed class FullRateRun : IDisposable
     {
         const string age = "millrace_metering_unshipped_age_seconds";
         var start = _time.GetTimestamp();
-        while (await _meter.SumAsync(_region.Edges, age, "ledger", cancellationToken) > 0)
+
+        // A few requests keep arriving, so only those from before the start must have been shipped.
+        while (_time.GetElapsedTime(start).TotalSeconds
+            < await _meter.SumAsync(_region.Edges, age, "ledger", cancellationToken))
         {
             if (_time.GetElapsedTime(start) > CatchUpTimeout)
                 throw new InvalidOperationException("The ledger has not caught up.");

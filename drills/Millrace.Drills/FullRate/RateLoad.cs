@@ -21,11 +21,13 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
     // The changed tenants are among the largest, so that a stale image would be requested.
     private const int ChangedTenants = 200;
     private const int Widths = 500;
+    private const int BusyTenants = 100;
 
     // The backlog of a rate that is too high must end before the next rate is tried.
     private const int InFlightMax = 50_000;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
 
@@ -84,6 +86,20 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
         var end = time.GetTimestamp();
         while (Volatile.Read(ref _inFlight) > 0 && time.GetElapsedTime(end) < ResponseTimeout)
             await Task.Delay(Tick, time, cancellationToken);
+    }
+
+    /// <summary>
+    /// Sends a few requests to each edge until it is canceled. An edge that is idle while another is measured or warmed
+    /// would stop reading the notices, and then ask the store about every tenant.
+    /// </summary>
+    public async Task KeepEdgesBusyAsync(CancellationToken cancellationToken)
+    {
+        for (var step = 0; !cancellationToken.IsCancellationRequested; step++)
+        {
+            var tenant = step % BusyTenants;
+            await Task.WhenAll(Edges.Select(edge => client.GetAsync(edge, tenant)));
+            await Task.Delay(BusyInterval, time, CancellationToken.None);
+        }
     }
 
     public void Dispose() => _api.Dispose();
