@@ -70,7 +70,16 @@ internal sealed class RateFaults(
         var leader = await Leaders.BusiestAsync(region.Brokers);
         await leader.KillAsync();
         await Task.Delay(Length, time, cancellationToken);
-        await leader.StartAsync(cancellationToken);
+        try
+        {
+            await leader.StartAsync(cancellationToken);
+        }
+        catch (TimeoutException exception)
+        {
+            // The last fault is then too late for this rate to pass, but the warm region remains for the next.
+            Console.Out.WriteLine($"starting the node again, because {exception.Message}");
+            await leader.StartAsync(cancellationToken);
+        }
     }
 
     // The load balancer notices at once.

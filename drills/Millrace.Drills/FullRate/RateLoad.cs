@@ -20,6 +20,9 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
 
     // The changed tenants are among the largest, so that a stale image would be requested.
     private const int ChangedTenants = 200;
+
+    // A deleted original soon returns. Each request for it asks the store, and would replace a hit.
+    private const int DeletedForChanges = 5;
     private const int Widths = 500;
     private const int BusyTenants = 100;
 
@@ -35,6 +38,8 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
     private readonly HttpClient _api = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = ResponseTimeout };
     private readonly TenantMix _tenants = new(plan.Tenants);
     private readonly Random _random = new(1);
+    private readonly Queue<(int Tenant, int Change)> _deleted = [];
+    private int _turns;
     private int _conversions;
     private int _inFlight;
 
@@ -156,11 +161,15 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
 
     private async Task ChangeAsync()
     {
-        var tenant = Changes * 7 % Math.Min(ChangedTenants, plan.Tenants);
+        var isRestoring = _deleted.TryPeek(out var oldest) && Changes - oldest.Change >= DeletedForChanges;
+        var tenant = isRestoring ? oldest.Tenant : _turns * 7 % Math.Min(ChangedTenants, plan.Tenants);
         var version = judge.BeginChange(tenant);
         var image = ImageJudge.IsDeletion(version) ? null : TenantImages.Create(tenant, version);
         if (!await TryWriteAsync(tenant, TenantImages.Path, image)) return;
         judge.Acknowledge(tenant);
+        if (isRestoring) _deleted.Dequeue();
+        else _turns++;
+        if (image is null) _deleted.Enqueue((tenant, Changes));
         Changes++;
     }
 
