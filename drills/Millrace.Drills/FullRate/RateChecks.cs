@@ -29,8 +29,9 @@ internal static class RateChecks
 
         yield return CheckLatency(timeline, ..);
 
-        var late = timeline.Faults.Where(fault => fault.From >= timeline.Seconds).Select(fault => fault.Name);
-        yield return CheckResult.From("faults", timeline.Faults.Count, "each must begin during the load", [.. late]);
+        var lastStart = timeline.Seconds * (1 - RateFaults.FaultShare);
+        var late = timeline.Faults.Where(fault => fault.From > lastStart).Select(fault => fault.Name);
+        yield return CheckResult.From("faults", timeline.Faults.Count, "each must last a tenth of the load", [.. late]);
 
         var conversions = (double)timeline.Conversions.Sum() / timeline.Seconds;
         yield return CheckResult.Expect(

@@ -11,7 +11,9 @@ internal sealed class RateFaults(
     /// <summary>The part of the run before the first fault.</summary>
     public const double QuietShare = 0.15;
 
-    private const double FaultShare = 0.1;
+    /// <summary>The part of the run for which a fault lasts.</summary>
+    public const double FaultShare = 0.1;
+
     private const double PeriodShare = 0.16;
 
     private static readonly TimeSpan StorePause = TimeSpan.FromMilliseconds(200);

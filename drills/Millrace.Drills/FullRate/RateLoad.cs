@@ -31,6 +31,7 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(2);
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan BusyTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan ChangeInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
 
@@ -102,7 +103,8 @@ internal sealed class RateLoad(RatePlan plan, ImageClient client, ImageJudge jud
         for (var step = 0; !cancellationToken.IsCancellationRequested; step++)
         {
             var tenant = step % BusyTenants;
-            await Task.WhenAll(Edges.Select(edge => client.GetAsync(edge, tenant)));
+            await Task.WhenAll(Edges.Select(edge => client.GetAsync(edge, tenant)))
+                .WaitAsync(BusyTimeout, time, CancellationToken.None);
             await Task.Delay(BusyInterval, time, CancellationToken.None);
         }
     }
