@@ -16,6 +16,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     private readonly Lock _lock = new();
     private readonly GenerationCache<Entry> _entries = new(CacheBytesMax, entry => entry.Bytes);
     private readonly Channel<Entry> _refreshing = Channel.CreateBounded<Entry>(RefreshesMax);
+    private readonly StoreWait _wait = new(time);
     private long _answeredAt;
 
     /// <summary>Returns a commit that includes every write that completed before the call, on any server.</summary>
@@ -28,7 +29,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
 
         void Answered()
         {
-            _answeredAt = time.GetTimestamp();
+            _answeredAt = _wait.Now;
             known?.WaitsSince = _answeredAt;
         }
     }
@@ -52,8 +53,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
             entry.CheckedAt = at;
             return entry.Commit;
         }
-        await StoreWait.WhileAnsweringAsync(
-            GetRefresh(tenant, entry), () => GetSilentSince(entry), time, cancellationToken);
+        await _wait.WhileAnsweringAsync(GetRefresh(tenant, entry), () => GetSilentSince(entry), cancellationToken);
         return (_entries.Find(tenant) ?? entry).Commit;
     }
 
@@ -66,7 +66,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
         lock (_lock)
         {
             if (entry.Refresh is { } running) return running;
-            (entry.WaitsSince, entry.HasTurn) = (time.GetTimestamp(), false);
+            (entry.WaitsSince, entry.HasTurn) = (_wait.Now, false);
             return entry.Refresh = Task.Run(() => RefreshAsync(tenant, entry), CancellationToken.None);
         }
     }
@@ -78,7 +78,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
     private async Task RefreshAsync(string tenant, Entry entry)
     {
         await _refreshing.Writer.WriteAsync(entry);
-        (entry.WaitsSince, entry.HasTurn) = (time.GetTimestamp(), true);
+        (entry.WaitsSince, entry.HasTurn) = (_wait.Now, true);
         Task read = ReadAsync(tenant, CancellationToken.None);
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _refreshing.Reader.TryRead(out _);
@@ -116,7 +116,7 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
         public long Bytes => commit.Root.EstimateBytes() + (commit.Garbage.Count * GarbageKeyBytes)
             + ((commit.GarbageFiles?.Count ?? 0) * IndexNode.ItemBytes);
 
-        /// <summary>The timestamp since which a refresh has had no answer of its own.</summary>
+        /// <summary>The step of <see cref="StoreWait"/> since which a refresh has had no answer of its own.</summary>
         public long WaitsSince { get; set; }
 
         public bool HasTurn { get; set; }

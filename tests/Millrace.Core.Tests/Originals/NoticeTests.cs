@@ -130,12 +130,30 @@ public sealed class NoticeTests
         _harness.Time.Advance(AgeMax);
         _store.Delay = async () =>
         {
-            // The reader gets the chance to give up.
-            await Task.Delay(TimeSpan.FromMilliseconds(50), TimeProvider.System, Cancel);
-            _harness.Time.Advance(StoreWait.SilenceMax * 0.6);
+            for (var step = 0; step < 6; step++) await PassAsync(StoreWait.Step);
         };
 
         Assert.Null(await ServeAsync(Quiet));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Deletion_WhileTheProcessIsTooBusyToReadTheAnswer_IsNoticed(bool hasNotices)
+    {
+        _store.HasAtomicCreates = hasNotices;
+        await WarmAsync();
+        await _writer.DeleteAsync(Quiet, "a", WriteConditions.None, Cancel);
+        _harness.Time.Advance(AgeMax);
+        var answers = new TaskCompletionSource();
+        _harness.Store.OnGet = _ => answers.Task;
+        _store.Delay = () => answers.Task;
+
+        var size = ServeAsync(Quiet);
+        for (var stall = 0; stall < 4; stall++) await PassAsync(TimeSpan.FromSeconds(5));
+        answers.SetResult();
+
+        Assert.Null(await size);
     }
 
     [Fact]
@@ -297,12 +315,19 @@ public sealed class NoticeTests
         return sizes;
     }
 
+    // The reader first gets the chance to give up.
+    private async Task PassAsync(TimeSpan time)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, Cancel);
+        _harness.Time.Advance(time);
+    }
+
     private async Task<T> WaitOutAsync<T>(Task<T> serving)
     {
         await Wait.UntilAsync(
             () =>
             {
-                _harness.Time.Advance(StoreWait.SilenceMax);
+                _harness.Time.Advance(StoreWait.Step);
                 return serving.IsCompleted;
             },
             "the last known commits are used");

@@ -12,6 +12,7 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
     public const int DemandMin = 8;
 
     private readonly Lock _lock = new();
+    private readonly StoreWait _wait = new(time);
     private NoticeTrail? _trail;
     private (Task Settled, long StartedAt)? _round;
     private bool _isStarting;
@@ -100,13 +101,13 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
         _isStarting = trail is null;
 
         // The round must not inherit the trace of a request.
-        using (ExecutionContext.SuppressFlow()) _round = (Task.Run(() => SettleAsync(ReadAsync(trail, now), now)), now);
+        using (ExecutionContext.SuppressFlow()) _round = (Task.Run(() => SettleAsync(ReadAsync(trail, now))), now);
     }
 
-    private async Task SettleAsync(Task<RoundState> reading, long startedAt)
+    private async Task SettleAsync(Task<RoundState> reading)
     {
-        await StoreWait.WhileAnsweringAsync(
-            reading, () => Math.Max(startedAt, _answeredAt), time, CancellationToken.None);
+        var startedAt = _wait.Now;
+        await _wait.WhileAnsweringAsync(reading, () => Math.Max(startedAt, _answeredAt), CancellationToken.None);
         var state = reading.IsCompleted ? await reading : RoundState.Silent;
         lock (_lock) _state = state;
     }
@@ -136,7 +137,7 @@ internal sealed class NoticeFollower(IObjectStore store, TimeProvider time)
             lock (_lock) _isStarting &= trail is not null;
         }
 
-        void Answered() => _answeredAt = time.GetTimestamp();
+        void Answered() => _answeredAt = _wait.Now;
     }
 
     private enum RoundState
