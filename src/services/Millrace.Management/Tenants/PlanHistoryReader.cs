@@ -31,8 +31,12 @@ public sealed class PlanHistoryReader
         {
             var page = await filter(db.Tenants.AsNoTracking())
                 .Select(row => new { row.Id, row.Name, row.DeletedAt }).ToListAsync(cancellationToken);
-            var ids = page.Select(row => row.Id).ToList();
-            var choices = await db.TenantPlans.AsNoTracking().Where(row => ids.Contains(row.Tenant))
+            if (page.Count == 0) return [];
+
+            // For a list of IDs instead of a range, PostgreSQL scans the whole table.
+            var (first, last) = (page[0].Id, page[^1].Id);
+            var choices = await db.TenantPlans.AsNoTracking()
+                .Where(row => string.Compare(row.Tenant, first) >= 0 && string.Compare(row.Tenant, last) <= 0)
                 .OrderBy(row => row.Revision).ToListAsync(cancellationToken);
             var byTenant = choices.ToLookup(row => row.Tenant, row => new TenantPlan(row.From, row.Plan));
             return page.ConvertAll(row => new TenantPlans(
