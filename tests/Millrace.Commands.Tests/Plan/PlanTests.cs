@@ -42,7 +42,7 @@ public sealed class PlanTests
         + "--edge-ms 0.1 --worker-ms 0.1 --kernel-ms 0.1 --client-ms 0";
 
     [Theory]
-    [InlineData(Cached, "API servers", 2, 8734, "cores", 1.145, "Gbit/s", 0.64)]
+    [InlineData(Cached, "API servers", 2, 7547, "cores", 1.325, "Gbit/s", 0.64)]
     [InlineData(Cached, "workers", 3, 3636, "cores", 5.5, "Gbit/s", 0.44)]
     [InlineData(Cached, "usage ledger", null, 1000, "rows/s", 500.0)]
     [InlineData(ManyHits, "usage ledger", null, null, "rows/s", 2000.0)]

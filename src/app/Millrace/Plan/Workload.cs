@@ -6,8 +6,11 @@ namespace Millrace.Plan;
 /// <summary>Divides the peak load by kind of request, and computes the resources that it uses.</summary>
 internal sealed class Workload(PlanFigures figures)
 {
-    /// <summary>CPU time of an edge per cache hit on a slow processor, in ms.</summary>
-    private const double CacheHitMs = 0.1;
+    /// <summary>
+    /// CPU time of an edge per cache hit on a slow processor, in ms. It is three times what
+    /// <c>./dev drill full-rate</c> measures among 100,000 tenants.
+    /// </summary>
+    private const double CacheHitMs = 0.5;
 
     /// <summary>
     /// Conversions per second that the locks and loops of one edge allow, with any number of cores. It is the lower of
