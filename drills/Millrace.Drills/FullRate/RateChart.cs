@@ -16,7 +16,7 @@ internal static class RateChart
             [new("Errors per second", Red, Convert(timeline.Failed))],
         ];
         return Demo.TimelineChart.Draw(
-            "Requests, latency, memory and errors at the full rate. Faults are shaded.", timeline.Faults,
+            "Requests, latency, memory and errors of the full-rate drill. Faults are shaded.", timeline.Faults,
             timeline.Faults.Select(fault => (fault.Name, "", fault.From)), rows);
 
         double?[] Measure(double quantile) =>

@@ -26,7 +26,7 @@ internal sealed class RateFaults(
         (string Name, Func<CancellationToken, Task> Run)[] faults =
         [
             ("Management stops", StopManagementAsync), ("The bucket is slow", SlowStoreAsync),
-            ("The ledger is down", StopLedgerAsync), ("The queue's leader is killed", KillLeaderAsync),
+            ("The ledger is down", StopLedgerAsync), ("A broker is killed", KillLeaderAsync),
             ("An edge is killed", KillEdgeAsync),
         ];
         var start = time.GetTimestamp();
