@@ -27,6 +27,9 @@ public sealed class OnboardingTests(ConsoleFixture console)
         await tab.ReviewAsync(tab.Rows(), "tenant-invoices");
         await Expect(tab.Heading).ToHaveTextAsync(TenantName);
         await tab.Link("Tenants").ClickAsync();
+
+        // Other tests create more expensive tenants on the same server.
+        await tab.FillAsync("Search", "Northwind");
         await tab.Button("By cost").ClickAsync();
         await Expect(tab.Rows().First).ToContainTextAsync(new Regex(@"Northwind[\s\S]*2\.50 EUR"));
         await tab.ReviewAsync(tab.Rows(), "tenants-by-cost");
