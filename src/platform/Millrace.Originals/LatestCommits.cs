@@ -47,19 +47,30 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
             notices.Demand(ageMax);
             return await ReadAsync(tenant, cancellationToken);
         }
-        if (time.GetElapsedTime(entry.CheckedAt) < ageMax) return entry.Commit;
+        var asked = time.GetTimestamp();
+        if (time.GetElapsedTime(entry.CheckedAt, asked) < ageMax) return entry.Commit;
         if (await notices.ConfirmAsync(tenant, entry.Commit.Number, entry.ReadAt, ageMax, cancellationToken) is { } at)
         {
             entry.CheckedAt = at;
             return entry.Commit;
         }
-        await _wait.WhileAnsweringAsync(GetRefresh(tenant, entry), () => GetSilentSince(entry), cancellationToken);
-        return (_entries.Find(tenant) ?? entry).Commit;
+        entry = await WaitForRefreshAsync(tenant, entry, cancellationToken);
+
+        // A slow refresh that an earlier request has started can be too old for this one.
+        if (time.GetElapsedTime(entry.CheckedAt, asked) > ageMax)
+            entry = await WaitForRefreshAsync(tenant, entry, cancellationToken);
+        return entry.Commit;
     }
 
     /// <summary>Records a commit that this server has just stored.</summary>
     /// <param name="started">The timestamp from before the commit was stored.</param>
     public void Record(string tenant, IndexCommit commit, long started) => Record(tenant, commit, started, null);
+
+    private async Task<Entry> WaitForRefreshAsync(string tenant, Entry entry, CancellationToken cancellationToken)
+    {
+        await _wait.WhileAnsweringAsync(GetRefresh(tenant, entry), () => GetSilentSince(entry), cancellationToken);
+        return _entries.Find(tenant) ?? entry;
+    }
 
     private Task GetRefresh(string tenant, Entry entry)
     {

@@ -21,26 +21,28 @@ internal sealed class NumberedLog(IObjectStore store, string prefix, ObjectKey c
     public async Task<long> FindLatestAsync(
         long known, Func<long, Task<bool>> confirm, CancellationToken cancellationToken, Action? answered = null)
     {
-        var start = known > 0 ? known : await ReadCollectedAsync(cancellationToken);
+        var start = known > 0 ? known : await StepAsync(ReadCollectedAsync(cancellationToken));
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
             var last = await FindLastAsync(Math.Max(start, 1), ProbeAsync);
-            if (await confirm(last)) return last;
+            if (await StepAsync(confirm(last))) return last;
 
             // The start has been deleted. Concurrent sweeps can also leave an outdated position, which a listing fixes.
             var wasEmpty = start == 0 && last == 1;
-            start = await ReadCollectedAsync(cancellationToken);
+            start = await StepAsync(ReadCollectedAsync(cancellationToken));
             if (wasEmpty && start == 0) return 0;
             if (attempt == 0) continue;
             start = Math.Max(start, await ListAsync(cancellationToken).LastOrDefaultAsync(cancellationToken));
         }
         throw IndexObjects.Missing(GetKey(start));
 
-        async Task<bool> ProbeAsync(long number)
+        Task<bool> ProbeAsync(long number) => StepAsync(ExistsAsync(number, cancellationToken));
+
+        async Task<T> StepAsync<T>(Task<T> request)
         {
-            var exists = await ExistsAsync(number, cancellationToken);
+            var answer = await request;
             answered?.Invoke();
-            return exists;
+            return answer;
         }
     }
 

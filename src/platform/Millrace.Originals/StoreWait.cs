@@ -10,8 +10,9 @@ internal sealed class StoreWait(TimeProvider time)
     /// <summary>The shortest duration of a step.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
-    // The steps without an answer from the store after which the last known commit is used.
-    private const int SilentStepsMax = 10;
+    // The steps without an answer from the store after which the last known commit is used. Each request may take
+    // a second, and a missing object takes two requests, because the store's ID is then checked.
+    private const int SilentStepsMax = 25;
 
     private readonly Lock _lock = new();
     private Task _step = Task.CompletedTask;

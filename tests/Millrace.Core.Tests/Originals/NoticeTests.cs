@@ -130,10 +130,33 @@ public sealed class NoticeTests
         _harness.Time.Advance(AgeMax);
         _store.Delay = async () =>
         {
-            for (var step = 0; step < 6; step++) await PassAsync(StoreWait.Step);
+            // In a region, a missing object takes two requests, because the store's ID is then checked.
+            for (var step = 0; step < 19; step++) await PassAsync(StoreWait.Step);
         };
 
         Assert.Null(await ServeAsync(Quiet));
+    }
+
+    [Fact]
+    public async Task Deletion_DuringTheSlowRefreshOfAnEarlierRequest_IsNoticed()
+    {
+        await PutAsync(_writer, "a", "1", tenant: Quiet);
+        Assert.Equal(1, await ServeAsync(Quiet));
+        _harness.Time.Advance(AgeMax);
+        var (requests, held, released) = (0, new TaskCompletionSource(), new TaskCompletionSource());
+
+        // The first request shows that the commit has no successor.
+        _store.Delay = () => ++requests == 2 && held.TrySetResult() ? released.Task : Task.CompletedTask;
+        var earlier = ServeAsync(Quiet);
+        await held.Task;
+        await _writer.DeleteAsync(Quiet, "a", WriteConditions.None, Cancel);
+        _harness.Time.Advance(AgeMax * 1.5);
+
+        var later = ServeAsync(Quiet);
+        released.SetResult();
+
+        Assert.Null(await later);
+        await earlier;
     }
 
     [Theory]
