@@ -62,6 +62,17 @@ internal sealed class LatestCommits(CommitLog log, NoticeFollower notices, TimeP
         return entry.Commit;
     }
 
+    /// <summary>
+    /// Makes the known commit include every write that completed before the call. Returns false while the store is
+    /// silent or unavailable.
+    /// </summary>
+    public async Task<bool> TryRefreshAsync(string tenant, CancellationToken cancellationToken)
+    {
+        var asked = time.GetTimestamp();
+        await ReadRecentAsync(tenant, TimeSpan.Zero, cancellationToken);
+        return _entries.Find(tenant)?.ReadAt >= asked;
+    }
+
     /// <summary>Records a commit that this server has just stored.</summary>
     /// <param name="started">The timestamp from before the commit was stored.</param>
     public void Record(string tenant, IndexCommit commit, long started) => Record(tenant, commit, started, null);

@@ -76,6 +76,10 @@ public sealed class OriginalLibrary
         return await ResolveAsync(tenant, commit, path, cancellationToken);
     }
 
+    /// <inheritdoc cref="LatestCommits.TryRefreshAsync"/>
+    public Task<bool> TryRefreshAsync(string tenant, CancellationToken cancellationToken) =>
+        _latest.TryRefreshAsync(tenant, cancellationToken);
+
     /// <summary>Opens the file of an original that was found recently. The caller must dispose the result.</summary>
     /// <param name="range">The bytes to read, or null to read the whole file and verify its hash.</param>
     public async Task<StoredObject> OpenAsync(

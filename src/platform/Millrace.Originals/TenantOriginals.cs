@@ -55,6 +55,11 @@ public sealed class TenantOriginals
         return known ?? await ResolveAsync(path, cancellationToken);
     }
 
+    /// <inheritdoc cref="OriginalLibrary.TryRefreshAsync"/>
+    /// <remarks>A replacement is always written to the current library.</remarks>
+    public Task<bool> TryRefreshAsync(CancellationToken cancellationToken) =>
+        _current.TryRefreshAsync(_tenant, cancellationToken);
+
     /// <summary>Returns a page of the originals. It can be empty although more pages follow.</summary>
     public async Task<OriginalPage> ListAsync(OriginalQuery query, CancellationToken cancellationToken)
     {

@@ -62,6 +62,34 @@ public sealed class OriginalDeliveryTests : IDisposable
     }
 
     [Fact]
+    public async Task ImageUrl_WithANewVersion_NeverGivesTheReplacedImageALongLifetime()
+    {
+        await using var writer = await OriginalsServer.StartAsync();
+        await using var reader = await OriginalsServer.StartAsync(
+            null, services => services.AddSingleton<IObjectStore>(writer.Store),
+            [.. Cached, ("Edge:Originals:RefreshInterval", "00:05:00")]);
+        const string year = "public, max-age=31536000";
+        await writer.PutAsync("a.png", 1);
+        Assert.Equal((1, year), await ViewAsync("cb:1"));
+
+        await writer.PutAsync("a.png", 2);
+        Assert.Equal((2, year), await ViewAsync("cb:2"));
+
+        await writer.PutAsync("a.png", 3);
+        writer.Store.Failure = new StoreFailure(0, Happens: false, Lasts: true);
+        Assert.Equal((2, year), await ViewAsync("cb:2"));
+        Assert.Equal((2, "public, no-cache"), await ViewAsync("cb:3"));
+        writer.Store.Heal();
+        Assert.Equal((3, year), await ViewAsync("cb:3"));
+
+        async Task<(int?, string?)> ViewAsync(string version)
+        {
+            var reply = await reader.ViewAsync("a.png", $"w:20/{version}");
+            return (reply.Version, reply.Header("Cache-Control"));
+        }
+    }
+
+    [Fact]
     public async Task Watermark_FromAnOriginal_FollowsItsReplacement()
     {
         await using var server = await OriginalsServer.StartAsync(

@@ -123,6 +123,10 @@ internal sealed class ImageUrlHandler(
     private async ValueTask<Result<ImageRequest, Problem>> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
     {
+        var confirmed = await originals.ConfirmVersionAsync(request.Owner.Caller, request.Url, cancellationToken);
+        if (!confirmed.IsSuccess) return confirmed.Error;
+        if (!confirmed.Value) request = request with { IsVersionUnconfirmed = true };
+
         // A preview has already selected its original, which can be in the trash.
         if (request.Original is null && OriginalPath.IsSource(request.Url.Source))
         {

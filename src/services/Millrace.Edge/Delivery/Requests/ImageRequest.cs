@@ -33,6 +33,9 @@ internal sealed record ImageRequest(OwnerPolicy Owner, ImageUrl Url, string Acce
     /// <summary>The version of the source, or null if it is not a stored original or has not been resolved.</summary>
     public ResolvedOriginal? Original { get; init; }
 
+    /// <summary>Whether the originals may be older than the version in the URL, because the store is down.</summary>
+    public bool IsVersionUnconfirmed { get; init; }
+
     /// <summary>Whether <see cref="Url"/> refers to a fallback image instead of the requested source.</summary>
     public bool IsFallback { get; init; }
 

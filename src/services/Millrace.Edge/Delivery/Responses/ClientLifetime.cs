@@ -23,6 +23,7 @@ internal readonly record struct ClientLifetime(TimeSpan MaxAge, string Directive
     public static ClientLifetime Choose(
         ImageRequest request, SourceVersion source, ImageServingOptions options, DateTimeOffset now)
     {
+        if (request.IsVersionUnconfirmed) return new(TimeSpan.Zero) { NoCache = true };
         var (mount, origin) = (request.Owner.Mount, CacheDirectives.Parse(source.CacheControl));
         var originMaxAge = origin.SharedMaxAge ?? origin.MaxAge;
         var redirectMax = GetRedirectMax(source, now);

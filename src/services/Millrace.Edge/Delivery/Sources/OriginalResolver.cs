@@ -6,6 +6,7 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Http.Problems;
 using Millrace.Identity.Following;
 using Millrace.Originals;
+using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -20,6 +21,29 @@ internal sealed partial class OriginalResolver(
     IdentityCache? identities = null)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
+    private readonly ConfirmedVersions _confirmed = new();
+
+    /// <summary>
+    /// Asks the store when a version in a URL is new. Caches keep that response for a year, so it must not show an
+    /// original that another edge has just replaced. Returns false if it still might.
+    /// </summary>
+    public async ValueTask<Result<bool, Problem>> ConfirmVersionAsync(
+        Caller caller, ImageUrl url, CancellationToken cancellationToken)
+    {
+        if (libraries is null || !url.HasVersion || !UsesOriginals(url)) return true;
+        if (_confirmed.Contains(caller.Tenant, url)) return true;
+        try
+        {
+            if (!await libraries.Open(caller).TryRefreshAsync(cancellationToken)) return false;
+            _confirmed.Add(caller.Tenant, url);
+            return true;
+        }
+        catch (ObjectStoreException exception)
+        {
+            return ExplainFailure(caller, exception);
+        }
+    }
 
     /// <param name="source">A source for which <see cref="OriginalPath.IsSource"/> is true.</param>
     public async ValueTask<Result<ResolvedOriginal, Problem>> ResolveAsync(
@@ -37,10 +61,18 @@ internal sealed partial class OriginalResolver(
         }
         catch (ObjectStoreException exception)
         {
-            LogUnreadable(caller.Tenant, exception.Message);
-            if (OriginalProblems.FromLastingFailure(exception) is { } lasting) return lasting;
-            return Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay };
+            return ExplainFailure(caller, exception);
         }
+    }
+
+    private static bool UsesOriginals(ImageUrl url) =>
+        OriginalPath.IsSource(url.Source) || url.WatermarkSources?.Any(OriginalPath.IsSource) == true;
+
+    private Problem ExplainFailure(Caller caller, ObjectStoreException exception)
+    {
+        LogUnreadable(caller.Tenant, exception.Message);
+        if (OriginalProblems.FromLastingFailure(exception) is { } lasting) return lasting;
+        return Problem.Create(ProblemKinds.StoreUnavailable) with { RetryAfter = RetryDelay };
     }
 
     // On a server with API keys, only a URL without a tenant has no limits. The message must not depend on whether
