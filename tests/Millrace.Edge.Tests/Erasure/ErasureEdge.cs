@@ -82,11 +82,17 @@ internal sealed class ErasureEdge(OriginalsServer server, InterruptedStore store
         await runner.StopAsync(Cancel);
     }
 
+    /// <summary>Runs an erasure through its last step, which schedules the expiry of the stored result.</summary>
     public async Task<ErasureDto> FinishAsync(ErasureId id)
     {
-        var records = server.Get<ErasureRecords>();
-        await RunUntilAsync(async () => await records.ReadResultAsync(id, Cancel) is not null, "it is complete");
-        return (await records.ReadResultAsync(id, Cancel))!;
+        var list = server.Get<TaskList>();
+        var earliestExpiry = Time.GetUtcNow() + ErasureId.Lifetime;
+        await RunUntilAsync(() => list.ListAsync(Cancel).AnyAsync(IsExpiry, Cancel).AsTask(), "it is complete");
+        var result = await server.Get<ErasureRecords>().ReadResultAsync(id, Cancel);
+        Assert.NotNull(result);
+        return result;
+
+        bool IsExpiry(DurableTask task) => task.Id == id.Task && task.DueAt > earliestExpiry;
     }
 
     /// <summary>Returns the objects and the cache files that contain a text.</summary>
