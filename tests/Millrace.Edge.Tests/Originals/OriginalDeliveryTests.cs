@@ -90,6 +90,25 @@ public sealed class OriginalDeliveryTests : IDisposable
     }
 
     [Fact]
+    public async Task Watermark_ThatAnotherEdgeHasReplaced_IsCurrentInAUrlWithANewVersion()
+    {
+        var images = new MemorySourceStore { ["/shop/a.png"] = FakeImages.Png(1) };
+        await using var writer = await OriginalsServer.StartAsync();
+        await using var reader = await OriginalsServer.StartAsync(
+            OriginalsServer.CreateFeed(new() { Originals = ["local:///shop/"] }),
+            services => services.AddSingleton<IObjectStore>(writer.Store).AddSingleton<ISourceStore>(images),
+            [.. Cached, ("Edge:Originals:RefreshInterval", "00:05:00")]);
+        var options = "w:20/wm:1/wmu:" + Base64Url.EncodeToString("original:///logo.png"u8);
+
+        foreach (var version in new[] { 5, 6 })
+        {
+            await writer.PutAsync("logo.png", version);
+            var target = $"/t/{KeyServer.Tenant}/unsafe/{options}/cb:{version}/plain/local:///shop/a.png";
+            Assert.Equal(version, (await reader.SendAnonymouslyAsync("GET", target)).Watermark);
+        }
+    }
+
+    [Fact]
     public async Task Watermark_FromAnOriginal_FollowsItsReplacement()
     {
         await using var server = await OriginalsServer.StartAsync(
