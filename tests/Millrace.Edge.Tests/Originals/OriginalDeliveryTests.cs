@@ -109,6 +109,22 @@ public sealed class OriginalDeliveryTests : IDisposable
     }
 
     [Fact]
+    public async Task Watermark_FromAnOriginal_IsKeptForANewVersionWhileTheStoreIsDown()
+    {
+        await using var server = await OriginalsServer.StartAsync(null, null, Cached);
+        var options = "w:20/wm:1/wmu:" + Base64Url.EncodeToString("original:///logo.png"u8);
+        await server.PutAsync("a.png", 1);
+        await server.PutAsync("logo.png", 5);
+        Assert.Equal(5, (await server.ViewAsync("a.png", options + "/cb:1")).Watermark);
+
+        server.Store.Failure = new StoreFailure(0, Happens: false, Lasts: true);
+        var reply = await server.ViewAsync("a.png", options + "/cb:2");
+        server.Store.Heal();
+
+        Assert.Equal((5, "public, no-cache"), (reply.Watermark, reply.Header("Cache-Control")));
+    }
+
+    [Fact]
     public async Task Watermark_FromAnOriginal_FollowsItsReplacement()
     {
         await using var server = await OriginalsServer.StartAsync(

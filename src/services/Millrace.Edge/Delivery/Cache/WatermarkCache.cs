@@ -33,7 +33,9 @@ internal sealed class WatermarkCache(PurgeLog purges)
 
 /// <summary>Identifies a cached watermark.</summary>
 /// <param name="IsServer">Whether the watermark was fetched under the server's source policy.</param>
-/// <param name="CacheBuster">The URL's cache buster, so that a new value also revalidates the watermark.</param>
+/// <param name="CacheBuster">
+/// The URL's cache buster, so that a new value also revalidates the watermark. Empty for a stored original.
+/// </param>
 internal readonly record struct WatermarkKey(string Tenant, bool IsServer, string Source, string CacheBuster)
 {
     /// <summary>The version of a stored original, or null for any other source.</summary>

@@ -87,6 +87,9 @@ internal sealed class WatermarkResolver(
             var original = await originals.ResolveAsync(owner, source.Source, cancellationToken);
             if (!original.IsSuccess) return NameWatermark(original.Error);
             source = source with { Original = original.Value };
+
+            // The key has the original's version, so a new cache buster would only download the same bytes.
+            cacheBuster = "";
         }
         var key = new WatermarkKey(source.Tenant, source.Policy.IsServer, source.Source, cacheBuster)
         {
