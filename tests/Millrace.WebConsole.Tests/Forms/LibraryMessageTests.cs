@@ -85,6 +85,27 @@ public sealed class LibraryMessageTests(ConsoleFixture console)
     }
 
     [Fact]
+    public async Task UploadPanel_AfterTheTrashIsTurnedOff_PromisesNoPreviousFile()
+    {
+        using var shop = await Shop.CreateAsync(console, "No trash", "a.jpg");
+        await using var tab = await shop.OpenAsync("originals");
+        var (page, conflicts) = (tab.Page, tab.Page.GetByTestId("upload-conflicts"));
+        await page.ChooseFileAsync("a.jpg", TestFiles.Photo(OtherPhoto));
+        await page.Button("Replace").ClickAsync();
+        await Expect(page.GetByTestId("undo")).ToContainTextAsync("a.jpg");
+
+        await shop.UploadAsync("a.jpg", "p10-wine.jpg");
+        await shop.PostAsync("v1/originals:configure-trash", new { keepSeconds = 0 });
+        await shop.PostAsync("v1/originals:empty-trash", new { all = true });
+        await page.Button("Undo").ClickAsync();
+        await page.DismissErrorAsync("The trash does not have the previous file");
+
+        await page.ChooseFileAsync("a.jpg", TestFiles.Photo(OtherPhoto));
+        await Expect(conflicts).ToContainTextAsync("cannot be undone");
+        await tab.ScreenshotAsync("replace-without-trash");
+    }
+
+    [Fact]
     public async Task UploadPanel_NamesTheFocalPoint_AsksAgainAfterAChange_AndOffersUndo()
     {
         using var shop = await Shop.CreateAsync(console, "Upload undo", "a.jpg");

@@ -80,7 +80,7 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
         if (entries.Count == 0) return null;
         var path = replacements is [var only] ? only.Path : null;
         var subject = path is null ? Format.Count(replacements.Count, "original") : $"“{OriginalPaths.GetName(path)}”";
-        return new($"Replaced {subject}.", library => library.UndoReplacementsAsync(replacements, entries))
+        return new($"Replaced {subject}.", library => library.UndoReplacementsAsync(replacements))
         {
             ExpiresAt = entries[^1].ExpiresAt,
             Path = path,
@@ -136,10 +136,10 @@ internal sealed class Library(ApiConnection edge, TimeProvider time, Cancellatio
     }
 
     // Restoring to a path that the new file has left would not take that file out of use.
-    private async Task<BatchOutcome> UndoReplacementsAsync(
-        IReadOnlyList<Replacement> replacements, List<TrashEntryDto> entries)
+    private async Task<BatchOutcome> UndoReplacementsAsync(IReadOnlyList<Replacement> replacements)
     {
         var outcome = new BatchOutcome("restore", "Restored");
+        var entries = await Trash.FindPreviousAsync(replacements);
         var previous = entries.ToLookup(entry => entry.Original.Path);
         await _requests.ForEachAsync(replacements, each => outcome.AttemptAsync(each.Path, async () =>
         {

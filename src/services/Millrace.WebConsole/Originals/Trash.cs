@@ -53,6 +53,11 @@ internal sealed class Trash(LibraryRequests requests)
         }
     }
 
+    /// <summary>Returns a sentence about what happens to a file that is replaced now.</summary>
+    public async Task<string> DescribeReplacementAsync() => await FindLatestAsync() is { KeepSeconds: > 0 and var keep }
+        ? $"The trash keeps the previous file for {DescribePeriod(keep)}."
+        : "The trash is off, so this cannot be undone.";
+
     /// <summary>Returns the entries that hold the previous files of replacements, newest first.</summary>
     public async Task<List<TrashEntryDto>> FindPreviousAsync(IReadOnlyList<Replacement> replacements)
     {

@@ -10,11 +10,14 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
     private static readonly TimeSpan NotificationInterval = TimeSpan.FromSeconds(5);
 
     private Queue? _queue;
+    private string _trashNote = "";
 
     /// <summary>Called when files have been stored: every few seconds, and after the last one.</summary>
     [Parameter] public EventCallback OnStored { get; set; }
 
     [Inject] private UndoState Undo { get; set; } = null!;
+
+    private Library Library => new(Session.Edge, Time, Closing);
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
@@ -38,7 +41,7 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
         var notifiedAt = Time.GetTimestamp();
         while (true)
         {
-            _queue = await CallAsync<Queue>("watch", _queue?.Version ?? 0);
+            _queue = await WaitForChangeAsync();
             StateHasChanged();
             if (_queue is { Remaining: 0, Replaced: > 0 }) await RunAsync(() => OfferUndoAsync(_queue.Replaced));
             var isDue = _queue.Remaining == 0 || Time.GetElapsedTime(notifiedAt) >= NotificationInterval;
@@ -48,6 +51,17 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
         }
     }
 
+    private async Task<Queue> WaitForChangeAsync()
+    {
+        var next = await CallAsync<Queue>("watch", _queue?.Version ?? 0);
+        if (next.Conflicts <= (_queue?.Conflicts ?? 0)) return next;
+
+        // An earlier note may be wrong by now, so it must not outlast a failure.
+        _trashNote = "";
+        await RunAsync(async () => _trashNote = await Library.Trash.DescribeReplacementAsync());
+        return next;
+    }
+
     // The script returns the list in parts, because the size of a message is limited.
     private async Task OfferUndoAsync(int count)
     {
@@ -55,8 +69,7 @@ public sealed partial class UploadsView() : ScriptComponent("uploads")
         while (replacements.Count < count && await ReadAsync(replacements.Count) is [_, ..] part)
             replacements.AddRange(part);
         Notify("forgetReplacements", replacements.Count);
-        var library = new Library(Session.Edge, Time, Closing);
-        if (replacements.Count > 0) Undo.Last = await library.OfferUndoAsync(replacements);
+        if (replacements.Count > 0) Undo.Last = await Library.OfferUndoAsync(replacements);
 
         Task<Replacement[]> ReadAsync(int start) => CallAsync<Replacement[]>("listReplacements", start);
     }
