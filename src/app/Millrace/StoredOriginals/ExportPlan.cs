@@ -14,7 +14,7 @@ internal sealed record ExportItem(Original Original, string File, string? Error 
 internal sealed class ExportPlan
 {
     private const string SharesNameWithFolder = "A folder has the same name, which a disk does not allow. Rename the "
-        + "original, or get it with 'millrace originals download'.";
+        + "original, or get it with 'millrace originals download', which also accepts an export key.";
 
     private readonly string _root;
     private readonly StoredNames _names;
