@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace Millrace.Engines;
 
-/// <summary>Finds TCP ports that are not in use.</summary>
+/// <summary>Finds TCP ports that are not in use, and returns each only once. Thread-safe.</summary>
 public static class FreePort
 {
     // The range is below the ephemeral port range. Otherwise a client that connects to a stopped engine could be
@@ -12,6 +12,9 @@ public static class FreePort
     private const int First = 20_000;
     private const int AfterLast = 32_000;
     private const int AttemptsMax = 1_000;
+
+    // A port also looks free while its server is starting or restarting.
+    private static readonly HashSet<int> Taken = [];
 
     /// <summary>Returns a free port on 127.0.0.1.</summary>
     /// <exception cref="InvalidOperationException">No free port was found.</exception>
@@ -24,9 +27,19 @@ public static class FreePort
         for (var tries = 0; tries < AttemptsMax; tries++)
         {
             var port = RandomNumberGenerator.GetInt32(First, AfterLast - count);
-            if (Enumerable.Range(port, count).All(IsFree)) return port;
+            if (TryTake([.. Enumerable.Range(port, count)])) return port;
         }
         throw new InvalidOperationException($"No range of {count} free ports was found after {AttemptsMax} attempts.");
+    }
+
+    private static bool TryTake(int[] ports)
+    {
+        lock (Taken)
+        {
+            if (Taken.Overlaps(ports) || !ports.All(IsFree)) return false;
+            Taken.UnionWith(ports);
+            return true;
+        }
     }
 
     private static bool IsFree(int port)

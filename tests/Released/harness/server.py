@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import random
 import signal
 import socket
 import subprocess
@@ -16,14 +17,20 @@ from harness.web import Body, Headers, Response, request
 # Skips the five seconds that a server waits for load balancers before it stops.
 NO_DRAIN_DELAY = {"Edge__Serving__DrainDelay": "00:00:00"}
 
+# The system assigns none of these ports to other sockets, and the C# tests use higher ones.
+PORTS = range(11_000, 20_000)
+
+_untried_ports = random.sample(PORTS, len(PORTS))
 _started: List[Process] = []
 
 
 def free_url() -> str:
-    """Returns a loopback URL with an unused port."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return f"http://127.0.0.1:{probe.getsockname()[1]}"
+    """Returns a loopback URL with an unused port. No port is returned twice, because its server may start later."""
+    while True:
+        port = _untried_ports.pop()
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return f"http://127.0.0.1:{port}"
 
 
 def stop_all() -> None:

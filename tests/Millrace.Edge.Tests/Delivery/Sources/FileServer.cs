@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Sockets;
 using Millrace.Engines;
 using Millrace.Testing;
@@ -14,11 +13,7 @@ internal sealed class FileServer : IAsyncDisposable
 
     private FileServer(string program, string[] images)
     {
-        using (var listener = new TcpListener(IPAddress.Loopback, 0))
-        {
-            listener.Start();
-            Port = ((IPEndPoint)listener.LocalEndpoint).Port;
-        }
+        Port = FreePort.Take();
         foreach (var path in images.Select(name => Path.Combine(_root, name)))
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
