@@ -82,6 +82,11 @@ public sealed class OriginalDeliveryTests : IDisposable
         writer.Store.Heal();
         Assert.Equal((3, year), await ViewAsync("cb:3"));
 
+        // A request that is too early does not affect another size.
+        Assert.Equal((3, year), await ViewAsync("cb:4"));
+        await writer.PutAsync("a.png", 4);
+        Assert.Equal((4, year), await ViewAsync("h:10/cb:4"));
+
         async Task<(int?, string?)> ViewAsync(string version)
         {
             var reply = await reader.ViewAsync("a.png", $"w:20/{version}");

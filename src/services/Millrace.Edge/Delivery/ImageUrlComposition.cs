@@ -47,6 +47,7 @@ internal static class ImageUrlComposition
             provider => new SiteTenant(provider.GetRequiredService<IOptions<ImageServingOptions>>().Value.Site));
         services.AddSingleton<OwnerPolicies>();
         services.AddSingleton<ImageRequestParser>();
+        services.AddSingleton<ConfirmedVersions>();
         services.AddSingleton<WatermarkResolver>();
         services.AddSingleton<SingleFlight>();
         services.AddSingleton<ImagePipeline>();

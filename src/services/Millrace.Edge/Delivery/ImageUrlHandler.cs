@@ -24,7 +24,7 @@ internal sealed class ImageUrlHandler(
     ImageRequestParser parser, RateGate rates, ConvertErrorHandler errors, ImageSources sources,
     OriginalResolver originals, WatermarkResolver watermarks, ImagePipeline pipeline, SingleFlight flights,
     CacheRefresher refresher, ImageResponder responder, ImageUrlSecret secret, IOptions<ImageServingOptions> options,
-    TimeProvider time)
+    ConfirmedVersions versions, TimeProvider time)
 {
     private const string AllowedMethods = "GET, HEAD, OPTIONS";
 
@@ -123,7 +123,7 @@ internal sealed class ImageUrlHandler(
     private async ValueTask<Result<ImageRequest, Problem>> ResolveAsync(
         ImageRequest request, CancellationToken cancellationToken)
     {
-        var confirmed = await originals.ConfirmVersionAsync(request.Owner.Caller, request.Url, cancellationToken);
+        var confirmed = await versions.ConfirmAsync(request, cancellationToken);
         if (!confirmed.IsSuccess) return confirmed.Error;
         if (!confirmed.Value) request = request with { IsVersionUnconfirmed = true };
 

@@ -6,7 +6,6 @@ using Millrace.Core.Originals;
 using Millrace.Edge.Http.Problems;
 using Millrace.Identity.Following;
 using Millrace.Originals;
-using Millrace.Urls;
 
 namespace Millrace.Edge.Delivery.Sources;
 
@@ -22,22 +21,12 @@ internal sealed partial class OriginalResolver(
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    private readonly ConfirmedVersions _confirmed = new();
-
-    /// <summary>
-    /// Asks the store when a version in a URL is new. Caches keep that response for a year, so it must not show an
-    /// original that another edge has just replaced. Returns false if it still might.
-    /// </summary>
-    public async ValueTask<Result<bool, Problem>> ConfirmVersionAsync(
-        Caller caller, ImageUrl url, CancellationToken cancellationToken)
+    /// <summary>Asks the store for the caller's latest changes. Returns false if it has not answered.</summary>
+    public async Task<Result<bool, Problem>> RefreshAsync(Caller caller, CancellationToken cancellationToken)
     {
-        if (libraries is null || !url.HasVersion || !UsesOriginals(url)) return true;
-        if (_confirmed.Contains(caller.Tenant, url)) return true;
         try
         {
-            if (!await libraries.Open(caller).TryRefreshAsync(cancellationToken)) return false;
-            _confirmed.Add(caller.Tenant, url);
-            return true;
+            return libraries is null || await libraries.Open(caller).TryRefreshAsync(cancellationToken);
         }
         catch (ObjectStoreException exception)
         {
@@ -64,9 +53,6 @@ internal sealed partial class OriginalResolver(
             return ExplainFailure(caller, exception);
         }
     }
-
-    private static bool UsesOriginals(ImageUrl url) =>
-        OriginalPath.IsSource(url.Source) || url.WatermarkSources?.Any(OriginalPath.IsSource) == true;
 
     private Problem ExplainFailure(Caller caller, ObjectStoreException exception)
     {
